@@ -10,6 +10,7 @@ import io.gq.core.time.Waits;
 import io.gq.partition.leader.queue.LetterLedger;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.machine.PartitionView;
+import io.gq.partition.tier.NotLocalException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -158,6 +159,9 @@ public final class DeadLetters {
                     return;
                 }
                 failures = 0;
+            } catch (NotLocalException e) {
+                e.whenLoaded(() -> env.background().execute(this::runStep));
+                return;
             } catch (RuntimeException e) {
                 // The first failures are usually a leader change.
                 if (++failures % FAILURES_PER_WARNING == 3) {

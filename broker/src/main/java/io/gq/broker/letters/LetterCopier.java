@@ -8,6 +8,8 @@ import io.gq.core.service.QueueService;
 import io.gq.partition.leader.queue.DeadLetter;
 import io.gq.partition.leader.queue.LetterLedger;
 import io.gq.partition.machine.PartitionView;
+import io.gq.partition.tier.NotLocalException;
+import io.gq.partition.tier.RemoteReadException;
 import io.gq.proto.v1.AppendBatchResponse;
 import io.gq.proto.v1.LetterBatch;
 import java.util.ArrayList;
@@ -95,7 +97,19 @@ final class LetterCopier {
         long next = nextOffset;
         int bytes = 0;
         for (DeadLetter dead : page) {
-            LetterBatch letter = encoder.encode(dead);
+            LetterBatch letter;
+            try {
+                letter = encoder.encode(dead);
+            } catch (NotLocalException e) {
+                if (next == nextOffset) {
+                    throw e;
+                }
+                break;
+            } catch (RemoteReadException e) {
+                passFailure = e;
+                next = dead.offset() + 1;
+                continue;
+            }
             if (letter == null) {
                 copied.put(dead.offset(), Optional.empty());
             } else {

@@ -18,6 +18,7 @@ import io.gq.core.time.Scheduler;
 import io.gq.partition.log.Slice;
 import io.gq.partition.machine.PartitionView;
 import io.gq.partition.tier.NotLocalException;
+import io.gq.partition.tier.RemoteReadException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,12 +184,12 @@ final class LongPoll {
             List<NotLocalException> loads) {
         try {
             return read(wanted, replica.join(), bytesLeft, first);
-        } catch (NotLocalException e) {
-            if (loadsExpired) {
-                return refused(e, -1, -1, wanted.offset());
-            }
-            loads.add(e);
+        } catch (RemoteReadException e) {
             PartitionView log = replica.join().view();
+            if (loadsExpired || !(e instanceof NotLocalException load)) {
+                return refused(e, log.highWatermark(), log.logStartOffset(), wanted.offset());
+            }
+            loads.add(load);
             long lastStable = log.lastStableOffset();
             return new Fetched(NOTHING, log.highWatermark(), lastStable, log.logStartOffset(), wanted.offset(), null);
         } catch (RuntimeException e) {

@@ -17,7 +17,7 @@ final class TermEnd {
      * count, because a consumer can pass them without learning their term, and compaction merges those of several terms.
      */
     static long find(PartitionView log, int term, long endOffset) {
-        long low = log.logStartOffset();
+        long low = log.knownEndOfTerm(term); // a consumer at the end must not depend on the object store
         long high = endOffset;
         // The term has usually just ended, so the search starts at the end, which is cached, and doubles its steps.
         for (long step = 1; low < high; step = Math.min(2 * step, endOffset)) {

@@ -23,6 +23,7 @@ import io.gq.proto.v1.ChangeTiering;
 import io.gq.raft.GroupReplica;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,15 +131,19 @@ public final class NodeTiering implements AutoCloseable {
 
     /** A broker that is down keeps its last report, which must not evict everything for as long as it is away. */
     private TierLeader.Disks disks(List<NodeId> nodes, Map<NodeId, Long> roomBytes) {
-        long least = nodes.stream()
+        List<Long> rooms = nodes.stream()
                 .filter(state.images().image()::isAlive)
-                .mapToLong(node -> roomBytes.getOrDefault(node, Long.MAX_VALUE))
-                .reduce(Long.MAX_VALUE, Math::min);
-        if (least == 0) {
+                .map(node -> roomBytes.getOrDefault(node, Long.MAX_VALUE))
+                .toList();
+        // As long as a majority accepts writes, uploading each of them at once would create an object for each.
+        if (roomBytes.getOrDefault(runtime.node(), Long.MAX_VALUE) == 0
+                || 2 * Collections.frequency(rooms, 0L) >= nodes.size()) {
             return TierLeader.Disks.FULL;
         }
         long reserve = runtime.live().current().storage().diskReserveBytes().bytes();
-        return least < reserve ? TierLeader.Disks.NEARLY_FULL : TierLeader.Disks.ROOMY;
+        return rooms.stream().anyMatch(room -> room == 0 || room < reserve)
+                ? TierLeader.Disks.NEARLY_FULL
+                : TierLeader.Disks.ROOMY;
     }
 
     private Scheduler.Cancellable startKeeper(

@@ -44,9 +44,7 @@ final class FetchFailures {
         if (answer.getError().hasLeader()) {
             runtime.metadata().hint(partition.topicPartition, answer.getError().getLeader());
         }
-        if (reason.code() == ErrorCode.OFFSET_OUT_OF_RANGE
-                && partition.isProbing()
-                && partition.continuity.probeOffset() < answer.getLogStartOffset()) {
+        if (partition.isProbing() && isUnprovable(partition.continuity.probeOffset(), reason, answer)) {
             partition.continuity.endProbe();
         } else if (reason.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
             outOfRange(partition, node, reason, answer.getLogStartOffset());
@@ -105,6 +103,16 @@ final class FetchFailures {
         } catch (CorruptBatchException e) {
             partition.continuity.endProbe();
         }
+    }
+
+    /**
+     * Whether the probed batch was deleted, or is in an object store that fails. Only the latter is a storage error with offsets, and it
+     * must not keep a consumer from the records that the broker has.
+     */
+    private static boolean isUnprovable(long offset, GqException reason, FetchedPartition answer) {
+        return reason.code() == ErrorCode.OFFSET_OUT_OF_RANGE
+                ? offset < answer.getLogStartOffset()
+                : reason.code() == ErrorCode.STORAGE_ERROR && offset < answer.getHighWatermark();
     }
 
     private static GqException lostRecords(PartitionFetch partition) {

@@ -523,6 +523,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     }
 
     @Override
+    public long knownEndOfTerm(int term) {
+        return Math.max(logStartOffset(), tables.extents().uploadedEndWithin(term));
+    }
+
+    @Override
     public TierStatus tierStatus() {
         return tiers().status();
     }

@@ -256,6 +256,9 @@ final class PartitionTables {
      * caught up: it depends on the store anyway, and a long replay would fill the disks.
      */
     long evictionHold(long localStart, boolean withDelays) {
+        if (loadState.partial()) {
+            return Long.MAX_VALUE; // the tables must not be read until all their rows have arrived
+        }
         long readers = Math.min(queues.firstHeldFrom(localStart), routes.firstHeldFrom(localStart));
         return Math.min(
                 readers,

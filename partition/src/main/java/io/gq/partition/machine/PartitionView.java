@@ -19,6 +19,9 @@ public interface PartitionView {
     /** The first offset on this disk. Records between the log start and this offset are only in the object store. */
     long localStartOffset();
 
+    /** An offset below which no batch has a later term. It is known without the object store, and may be as low as the log start. */
+    long knownEndOfTerm(int term);
+
     /** Reads no disk. */
     TierStatus tierStatus();
 

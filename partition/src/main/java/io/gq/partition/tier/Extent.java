@@ -8,11 +8,18 @@ import io.gq.partition.table.Encoder;
  * An object that holds consecutive record batches of a partition, followed by an {@link ExtentFooter}.
  *
  * @param endOffset the offset after its last batch
+ * @param lastTerm the leader epoch of its last batch
  * @param batchBytes the size of its batches, which is also the position of the footer
  * @param footerCrc CRC32C of the footer, which in turn has the checksums of all batches
  */
 public record Extent(
-        ExtentName name, long endOffset, long maxTimestampMs, int batchBytes, int footerBytes, int footerCrc) {
+        ExtentName name,
+        long endOffset,
+        long maxTimestampMs,
+        int lastTerm,
+        int batchBytes,
+        int footerBytes,
+        int footerCrc) {
 
     public Extent {
         if (name.firstOffset() < 0 || endOffset <= name.firstOffset() || name.term() < 0) {
@@ -39,6 +46,7 @@ public record Extent(
                 .i64(name.nonce())
                 .i64(endOffset)
                 .i64(maxTimestampMs)
+                .i32(lastTerm)
                 .i32(batchBytes)
                 .i32(footerBytes)
                 .i32(footerCrc);
@@ -46,6 +54,12 @@ public record Extent(
 
     public static Extent decode(Decoder in) {
         return new Extent(
-                new ExtentName(in.i64(), in.i64(), in.i64()), in.i64(), in.i64(), in.i32(), in.i32(), in.i32());
+                new ExtentName(in.i64(), in.i64(), in.i64()),
+                in.i64(),
+                in.i64(),
+                in.i32(),
+                in.i32(),
+                in.i32(),
+                in.i32());
     }
 }

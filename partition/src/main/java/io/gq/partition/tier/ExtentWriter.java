@@ -20,6 +20,7 @@ public final class ExtentWriter {
 
     private ByteBuffer content;
     private long endOffset;
+    private int lastTerm;
     private int chunkPosition;
     private long chunkOffset;
     private long chunkTimestampMs = Long.MIN_VALUE;
@@ -59,6 +60,7 @@ public final class ExtentWriter {
         }
         put(batch.bytes());
         endOffset = batch.nextOffset();
+        lastTerm = batch.leaderEpoch();
         chunkTimestampMs = Math.max(chunkTimestampMs, batch.maxTimestamp());
         return true;
     }
@@ -88,8 +90,8 @@ public final class ExtentWriter {
         ByteBuffer footer = new ExtentFooter(chunks).encode();
         long maxTimestampMs =
                 chunks.stream().mapToLong(Chunk::maxTimestampMs).max().orElseThrow();
-        Extent extent =
-                new Extent(name, endOffset, maxTimestampMs, content.position(), footer.remaining(), Crc.of(footer));
+        Extent extent = new Extent(
+                name, endOffset, maxTimestampMs, lastTerm, content.position(), footer.remaining(), Crc.of(footer));
         put(footer);
         return new Written(extent, content.flip());
     }

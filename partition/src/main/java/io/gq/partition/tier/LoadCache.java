@@ -43,7 +43,7 @@ final class LoadCache<K, V> {
     /**
      * @param loader may block, and reports a failure as a {@link BrokerException}
      * @throws NotLocalException if the value is being loaded
-     * @throws BrokerException why its latest load failed
+     * @throws RemoteReadException why its latest load failed
      */
     V get(K key, int bytes, Supplier<V> loader) {
         Failure failure;
@@ -57,11 +57,11 @@ final class LoadCache<K, V> {
         long ageNs = failure == null ? Long.MAX_VALUE : nanoClock.getAsLong() - failure.atNs();
         CompletableFuture<Void> load = ageNs < RETRY_NS ? null : load(key, bytes, true, loader);
         if (failure != null && ageNs < FAILURE_KEPT_NS) {
-            throw new BrokerException(
+            throw new RemoteReadException(
                     failure.cause().code(), String.valueOf(failure.cause().getMessage()));
         }
         throw load == null
-                ? new BrokerException(
+                ? new RemoteReadException(
                         ErrorCode.NOT_READY, "Too many reads are waiting for the object store; try again.")
                 : new NotLocalException(load);
     }

@@ -1,6 +1,5 @@
 package io.gq.partition.tier;
 
-import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A read needs records that are still being loaded from the object store. To a caller that does not know it, it is an ordinary retriable
  * error.
  */
-public final class NotLocalException extends BrokerException {
+public final class NotLocalException extends RemoteReadException {
 
     private static final long serialVersionUID = 1L;
 

@@ -8,6 +8,7 @@ import io.gq.partition.log.Crc;
 import io.gq.partition.tier.ExtentFooter.Chunk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -98,8 +99,12 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
         return new BrokerException(ErrorCode.STORAGE_ERROR, "The object " + locationOf(name) + " " + problem + ".");
     }
 
+    /** The message of a file system's exception is often only the path. */
     private BrokerException failed(TierMetrics.Operation operation, String what, IOException cause) {
         metrics.failed(operation);
-        return new BrokerException(ErrorCode.STORAGE_ERROR, what + ": " + cause.getMessage(), cause);
+        return new BrokerException(
+                ErrorCode.STORAGE_ERROR,
+                what + ": " + (cause instanceof FileSystemException ? cause.toString() : cause.getMessage()),
+                cause);
     }
 }

@@ -11,6 +11,7 @@ import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.state.queue.OffsetRange;
+import io.gq.partition.tier.Extent;
 import io.gq.testing.MemoryObjectStore;
 import java.io.IOException;
 import java.time.Duration;
@@ -113,6 +114,25 @@ class TieredQueueTest {
                 ErrorCode.STORAGE_ERROR);
         direct.tickLater();
         assertThat(direct.queue.firstUnsettled()).isZero();
+    }
+
+    @Test
+    void shouldLeaseWhatPrecedesAMissingObjectAndLetThoseLeasesExpire() throws IOException {
+        replay(DirectQueue.inOrder(false, true), () -> direct.append(40, 1));
+        Extent missing = log.extents().get(1);
+        log.store.delete(TieredPartition.nameOf(missing));
+
+        List<Long> offsets = new ArrayList<>();
+        while (offsets.size() < missing.firstOffset()) {
+            offsets.addAll(DirectQueue.offsets(direct.lease("worker", 100)));
+            log.runLoads();
+        }
+        assertThat(offsets).isEqualTo(DirectQueue.offsets(new OffsetRange(0, missing.firstOffset())));
+        direct.clock.advance(DirectQueue.POLICY.lease());
+        direct.tickLater();
+        log.runLoads();
+        direct.tickLater();
+        assertThat(direct.queue.depth().leased()).isZero();
     }
 
     @Test

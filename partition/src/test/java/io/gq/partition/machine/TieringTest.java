@@ -220,6 +220,36 @@ class TieringTest {
     }
 
     @Test
+    void shouldEvictTheSameOnEveryReplicaWhileDelaysAreBeingLoaded() throws IOException {
+        DelayedPartition source = new DelayedPartition(Feature.LEVEL_KNOWN);
+        for (int i = 0; i < 30; i++) {
+            source.send(DelayedPartition.delayed("first", 1_000), DelayedPartition.delayed("second", 2_000));
+        }
+        LoadedPartition target = new LoadedPartition(log.group, log.clock);
+        target.copyRecords(source.group.machine);
+        log.run();
+        target.put(0, LoadedPartition.rowsOf(source.group), false).join();
+        log.purge();
+        log.restart();
+
+        log.disks = TierLeader.Disks.FULL;
+        log.run();
+
+        assertThat(log.machine().localStartOffset()).isEqualTo(60);
+    }
+
+    @Test
+    void shouldKnowWithoutTheStoreThatATermCoversAllUploads() {
+        log.append(5);
+        int term = (int) log.group.term;
+        log.leadNextTerm();
+        log.age();
+
+        assertThat(log.machine().knownEndOfTerm(term)).isEqualTo(10);
+        assertThat(log.machine().knownEndOfTerm(term - 1)).isZero();
+    }
+
+    @Test
     void shouldEvictWhileLoadingAndKeepTheCatalogueWhenRowsAreDiscarded() throws IOException {
         DirectQueue source = new DirectQueue(Feature.LEVEL_KNOWN);
         source.append(60, 2);

@@ -13,7 +13,7 @@ import io.gq.partition.state.queue.Mark;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.table.Encoder;
-import io.gq.partition.tier.NotLocalException;
+import io.gq.partition.tier.RemoteReadException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,8 +85,8 @@ final class Backlog {
     private ByteBuffer read(long from, int bytesMax) {
         try {
             return draft.log.from(from, bytesMax);
-        } catch (NotLocalException e) {
-            draft.wakeAfter(e);
+        } catch (RemoteReadException e) {
+            draft.stopAt(e);
             return ByteBuffer.allocate(0);
         }
     }

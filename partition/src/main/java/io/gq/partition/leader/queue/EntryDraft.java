@@ -16,6 +16,7 @@ import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.queue.QueueView;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.tier.NotLocalException;
+import io.gq.partition.tier.RemoteReadException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,7 @@ final class EntryDraft {
     private final List<QueueStep> unapplied = new ArrayList<>();
 
     private @Nullable QueueEntry fork;
+    private @Nullable RemoteReadException unreadable;
     private int taskStart;
     private int bytes;
 
@@ -144,6 +146,7 @@ final class EntryDraft {
     /** Lets a task add its steps, all or none. */
     <T> Function<QueueResult, T> draft(QueueTask<T> task) {
         taskStart = steps.size();
+        unreadable = null;
         try {
             return log.decoding(() -> task.draft(this));
         } catch (RuntimeException e) {
@@ -155,9 +158,20 @@ final class EntryDraft {
         }
     }
 
-    /** Lets the workers try again once the records are loaded. */
-    void wakeAfter(NotLocalException load) {
-        queue.loads().await(load);
+    /** The task ends at evicted records that it cannot read now, and keeps its earlier steps. */
+    void stopAt(RemoteReadException cause) {
+        if (cause instanceof NotLocalException load) {
+            queue.loads().await(load);
+        } else {
+            unreadable = cause;
+        }
+    }
+
+    /** Fails the current task if the object store has kept it from doing anything. */
+    void checkProgress() {
+        if (unreadable != null && steps.size() == taskStart) {
+            throw unreadable;
+        }
     }
 
     /** Called once no more steps are added, whether or not the entry is proposed. */

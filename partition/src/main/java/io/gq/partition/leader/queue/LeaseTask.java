@@ -12,7 +12,7 @@ import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.queue.Route;
 import io.gq.partition.state.queue.RouteFilter;
-import io.gq.partition.tier.NotLocalException;
+import io.gq.partition.tier.RemoteReadException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,9 +61,10 @@ final class LeaseTask {
             LeaseTask task = new LeaseTask(draft, request);
             try {
                 task.choose();
-            } catch (NotLocalException e) {
-                draft.wakeAfter(e); // every read precedes its step, so what was chosen until then is complete
+            } catch (RemoteReadException e) {
+                draft.stopAt(e); // every read precedes its step, so what was chosen until then is complete
             }
+            draft.checkProgress();
             return task::granted;
         };
     }

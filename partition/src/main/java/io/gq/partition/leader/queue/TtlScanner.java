@@ -6,6 +6,7 @@ import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.queue.Route;
 import io.gq.partition.state.queue.RouteFilter;
+import io.gq.partition.tier.RemoteReadException;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -49,7 +50,11 @@ final class TtlScanner {
                 scanner.giveUp(OffsetRange.of(offset), held);
             }
         }
-        scanner.scanReady();
+        try {
+            scanner.scanReady();
+        } catch (RemoteReadException e) {
+            draft.stopAt(e);
+        }
         if (!draft.layout.indexed() || !draft.queue.level3()) {
             scanner.scanBacklog(heldTo, held);
         }

@@ -34,12 +34,17 @@ public final class ExtentTable {
      * @param maxTimestampMs of all extents that were ever added
      */
     private record Head(
-            long evictedFrom, long uploadedEnd, long uploadedBytes, long expiredBytes, long maxTimestampMs) {
+            long evictedFrom,
+            long uploadedEnd,
+            long uploadedBytes,
+            long expiredBytes,
+            long maxTimestampMs,
+            int lastTerm) {
 
-        static final Head EMPTY = new Head(NOTHING_EVICTED, 0, 0, 0, Long.MIN_VALUE);
+        static final Head EMPTY = new Head(NOTHING_EVICTED, 0, 0, 0, Long.MIN_VALUE, 0);
 
         Head withStart(long from, long expired) {
-            return new Head(from, uploadedEnd, uploadedBytes, expired, maxTimestampMs);
+            return new Head(from, uploadedEnd, uploadedBytes, expired, maxTimestampMs, lastTerm);
         }
     }
 
@@ -57,7 +62,7 @@ public final class ExtentTable {
             head = Head.EMPTY;
         } else {
             Decoder in = new Decoder(row);
-            head = new Head(in.i64(), in.i64(), in.i64(), in.i64(), in.i64());
+            head = new Head(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i32());
         }
     }
 
@@ -70,6 +75,7 @@ public final class ExtentTable {
                         .i64(next.uploadedBytes())
                         .i64(next.expiredBytes())
                         .i64(next.maxTimestampMs())
+                        .i32(next.lastTerm())
                         .toArray());
         head = next;
     }
@@ -88,6 +94,12 @@ public final class ExtentTable {
     public long remoteBytes() {
         Head now = head;
         return now.uploadedBytes() - now.expiredBytes();
+    }
+
+    /** The {@link #uploadedEnd} if no uploaded batch has a later term; otherwise 0. Takes no lock. */
+    public long uploadedEndWithin(int term) {
+        Head now = head;
+        return now.lastTerm() <= term ? now.uploadedEnd() : 0;
     }
 
     /** No extent has a later timestamp. Takes no lock. */
@@ -126,7 +138,8 @@ public final class ExtentTable {
                 extent.endOffset(),
                 now.uploadedBytes() + extent.batchBytes(),
                 now.expiredBytes(),
-                Math.max(now.maxTimestampMs(), extent.maxTimestampMs())));
+                Math.max(now.maxTimestampMs(), extent.maxTimestampMs()),
+                extent.lastTerm()));
     }
 
     /** Keeps the log start in its place. Call it before the local start moves, or a reader would take the records for deleted. */

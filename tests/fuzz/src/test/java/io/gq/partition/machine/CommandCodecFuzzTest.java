@@ -80,7 +80,7 @@ public final class CommandCodecFuzzTest {
                 Input.array(CommandCodec.encode(new PartitionCommand.Trim(9, 500, 3, false, 7))));
         seeds.put(
                 "command/compact-versioned", Input.array(CommandCodec.encode(new PartitionCommand.Compact(9, 500, 7))));
-        var extent = new Extent(new ExtentName(1, 2, 3), 4, 5, 6, 7, 8);
+        var extent = new Extent(new ExtentName(1, 2, 3), 4, 5, 6, 7, 8, 9);
         seeds.put(
                 "command/tier-uploaded",
                 Input.array(CommandCodec.encode(new PartitionCommand.Tier(9, new TierCommand.Uploaded(extent)))));
