@@ -23,7 +23,13 @@ spec:
       containers:
         - name: backup
           {{- include "gq.container" . | nindent 10 }}
+          {{- if .Values.security.enabled }}
+          # gq-admin reads its certificate once, and would keep retrying with an expired one, so a renewal restarts it.
+          command: [sh, -c, 'cat /etc/gq/tls/tls.crt > /tmp/tls.crt && exec "$0" "$@"', /opt/gq/bin/gq-admin, backup, --follow]
+          livenessProbe: {exec: {command: [cmp, /etc/gq/tls/tls.crt, /tmp/tls.crt]}, timeoutSeconds: 5}
+          {{- else }}
           command: [/opt/gq/bin/gq-admin, backup, --follow]
+          {{- end }}
           args:
             - {{ print "--to=" $backup.to | quote }}
             - --interval={{ $backup.interval }}
