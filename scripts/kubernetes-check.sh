@@ -15,11 +15,14 @@ The first run installs the other tools with micromamba.
 Parts (default: all, or with --short the first three):
   manifests      The faults of the 0.3.0 manifests, and the upgrade to today's.
   chart          Every mode of the chart, with simulated brokers.
-  gateway        Real brokers behind a gateway: restart, scaling and rollback under load, and a backup.
-  loadBalancer   Real brokers behind load balancers: a restart under load, with the chart's default waits.
-  nodePort       Real brokers behind node ports: a restart under load.
+  gateway        Real brokers behind a gateway: restart, scaling and rollback under load.
+  loadBalancer   Real brokers behind load balancers: restart and scaling under load, with the chart's default waits.
+  nodePort       Real brokers behind node ports: restart and scaling under load.
+  operations     Real brokers: an invalid setting and its rollback under load, a backup, and a new certificate.
   growth         A single real broker grows to three.
   overlay        Real brokers from deploy/kubernetes-secure, scaled with kubectl.
+  upgrade        Real brokers of 0.3.0 upgrade and roll back under load. The first run builds that version with Maven.
+  serviceAccount A service account logs in to a real broker with a token from the API server.
   health         The image's health check, with TLS.
 
   --short           Leave out the slower steps.
@@ -32,7 +35,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --short) SHORT=true; shift ;;
     --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
-    manifests | chart | gateway | loadBalancer | nodePort | growth | overlay | health) parts+=("$1"); shift ;;
+    manifests | chart | gateway | loadBalancer | nodePort | operations | growth | overlay | upgrade | serviceAccount | health) parts+=("$1"); shift ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option or part" ;;
   esac
@@ -40,7 +43,7 @@ done
 whole_number --port-offset "$OFFSET" 600 10000
 if [ ${#parts[@]} -eq 0 ]; then
   parts=(manifests chart gateway)
-  $SHORT || parts+=(loadBalancer nodePort growth overlay health)
+  $SHORT || parts+=(loadBalancer nodePort operations growth overlay upgrade serviceAccount health)
 fi
 
 # shellcheck source=../bin/java-home.sh

@@ -16,7 +16,7 @@ stop_control_plane() {
 start_control_plane() {
   local keys=$WORK/control etcd peer
   etcd=http://127.0.0.1:$(free_port) peer=http://127.0.0.1:$(free_port) API_PORT=$(free_port) LOG_PORT=$(free_port)
-  "$GQ_ROOT/scripts/make-certificates.sh" "$keys" apiserver,127.0.0.1 > /dev/null
+  "$GQ_ROOT/scripts/make-certificates.sh" "$keys" apiserver,127.0.0.1,kubernetes.default.svc > /dev/null
   openssl genrsa -out "$keys/accounts.key" 2048 2> /dev/null
   openssl rand -hex 16 > "$keys/token"
   echo "$(< "$keys/token"),admin,admin,system:masters" > "$keys/tokens.csv"
@@ -36,8 +36,9 @@ start_control_plane() {
   background apiserver kube-apiserver --etcd-servers "$etcd" --bind-address 127.0.0.1 --advertise-address 127.0.0.1 \
     --secure-port "$API_PORT" --endpoint-reconciler-type none --service-cluster-ip-range 10.96.0.0/16 \
     --tls-cert-file "$keys/apiserver.crt" --tls-private-key-file "$keys/apiserver.key" --token-auth-file "$keys/tokens.csv" \
-    --authorization-mode RBAC --service-account-issuer gq-check --service-account-key-file "$keys/accounts.key" \
-    --service-account-signing-key-file "$keys/accounts.key" --disable-admission-plugins TaintNodesByCondition \
+    --authorization-mode RBAC --service-account-issuer https://kubernetes.default.svc.cluster.local \
+    --service-account-key-file "$keys/accounts.key" --service-account-signing-key-file "$keys/accounts.key" \
+    --disable-admission-plugins TaintNodesByCondition \
     --kubelet-preferred-address-types ExternalIP --feature-gates PodTopologyLabelsAdmission=true
   await "the API server" kubectl get --raw /readyz
   # The node lifecycle controller would evict the pods of nodes that have no kubelet.

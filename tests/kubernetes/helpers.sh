@@ -31,15 +31,20 @@ prints() {
   [ "$actual" = "$1" ] || { say "${*:2}: '$actual' (expected: '$1')"; return 1; }
 }
 
-# enter <namespace>: creates it at the restricted pod security level, with the two secrets of the manual.
+new_tls_secret() {
+  "$GQ_ROOT/scripts/make-certificates.sh" "$WORK/keys" "$CERTIFICATE_NAMES" > /dev/null
+  kubectl create secret generic gq-tls --from-file=tls.crt="$WORK/keys/gq-broker.crt" --from-file=tls.key="$WORK/keys/gq-broker.key" \
+    --from-file="$WORK/keys/ca.crt" --dry-run=client -o yaml
+}
+
+# enter <namespace> [further names for the certificate]: creates it at the restricted pod security level, with the two secrets of the manual.
 enter() {
   NAMESPACE=$1
   quietly kubectl create -f - <<< "{apiVersion: v1, kind: Namespace, metadata: {name: $1, labels: {pod-security.kubernetes.io/enforce: restricted}}}"
   quietly kubectl config set-context --current --namespace "$1"
-  "$GQ_ROOT/scripts/make-certificates.sh" "$WORK/keys" "gq-broker,*.gq.$1.svc.cluster.local${2:+,$2}" > /dev/null
+  CERTIFICATE_NAMES="gq-broker,*.gq.$1.svc.cluster.local${2:+,$2}"
+  new_tls_secret | quietly kubectl create -f -
   [ -e "$WORK/keys/admin.password" ] || openssl rand -hex 16 > "$WORK/keys/admin.password"
-  quietly kubectl create secret generic gq-tls --from-file=tls.crt="$WORK/keys/gq-broker.crt" --from-file=tls.key="$WORK/keys/gq-broker.key" \
-    --from-file="$WORK/keys/ca.crt"
   quietly kubectl create secret generic gq-admin --from-file=password="$WORK/keys/admin.password"
 }
 

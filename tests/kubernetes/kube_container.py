@@ -26,11 +26,11 @@ class Container:
         self._objects = f"/api/v1/namespaces/{self._namespace}"
         self._root = work / "pods" / pod["metadata"]["uid"]
         self._name = f"{self._namespace}.{pod['metadata']['name']}"
+        self._released = spec["image"].endswith(":0.3.0")
 
     def start(self) -> "subprocess.Popen[bytes]":
-        volumes = {volume["name"]: volume for volume in self._pod["spec"]["volumes"]}
-        for mount in self._spec["volumeMounts"]:
-            self._mount(volumes[mount["name"]], self._root / mount["mountPath"].lstrip("/"))
+        for volume, path in self._mounts():
+            self._mount(volume, path)
         env = self._environment()
         command = [
             self._localize(expand(word, env))
@@ -45,9 +45,23 @@ class Container:
         with (self._work / "logs" / f"{self._name}.log").open("ab") as log:
             return subprocess.Popen(command, env=env, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
+    def update_secrets(self) -> None:
+        for volume, path in self._mounts():
+            if "secret" in volume:
+                self._mount(volume, path)
+
+    def is_alive(self) -> bool:
+        """Runs the liveness probe if it is a command."""
+        command = self._spec.get("livenessProbe", {}).get("exec", {}).get("command")
+        return not command or subprocess.run(list(map(self._localize, command)), capture_output=True).returncode == 0
+
+    def _mounts(self) -> list[tuple[Object, Path]]:
+        volumes = {volume["name"]: volume for volume in self._pod["spec"]["volumes"]}
+        return [(volumes[mount["name"]], self._root / mount["mountPath"][1:]) for mount in self._spec["volumeMounts"]]
+
     def _localize(self, text: str) -> str:
-        text = re.sub(r"/(etc/gq|var/lib/gq|run/gq|backup)\b", lambda path: f"{self._root}{path[0]}", text)
-        return text.replace("/opt/gq/", f"{GQ_ROOT}/")
+        text = re.sub(r"/(etc/gq|var/lib/gq|run/gq|backup|tmp/tls)\b", lambda path: f"{self._root}{path[0]}", text)
+        return text.replace("/opt/gq/", f"{self._work / 'released' if self._released else GQ_ROOT}/")
 
     def _environment(self) -> dict[str, str]:
         env: dict[str, str] = {}
@@ -71,16 +85,18 @@ class Container:
     def _broker_overrides(self, env: dict[str, str]) -> dict[str, str]:
         """Moves the broker's effective addresses from a network of its own to the pod's loopback address."""
         name = self._pod["spec"]["subdomain"]
+        node = env["GQ_NODE_ID"] if self._released else "{node_id}"  # 0.3.0 has no placeholders
+        host = f"{name}-{node}.{name}.{self._namespace}.svc.cluster.local"
         overrides = {
-            "GQ_CONTAINER_HOST": f"{name}-{{node_id}}.{name}.{self._namespace}.svc.cluster.local",
+            "GQ_CONTAINER_HOST": host,
             "GQ_DATA_DIR": self._localize("/var/lib/gq"),
             "GQ_HEAP": "256m",
             "GQ_JIT": "quick",
         }
-        template = (self._namespace, self._pod["metadata"]["labels"]["controller-revision-hash"], env.get("HOST_IP"))
+        template = (host, self._pod["metadata"]["labels"]["controller-revision-hash"], env.get("HOST_IP"))
         with PRINTING:
             if template not in PRINTED:
-                command = [self._localize(ENTRYPOINT), "--print-config", "--set", "rack_required=false"]
+                command = [self._localize(ENTRYPOINT), "--print-config", "--set", "rack=any"]
                 PRINTED[template] = subprocess.run(
                     command, env={**env, **overrides}, capture_output=True, text=True
                 ).stdout
@@ -103,7 +119,8 @@ class Container:
         path.mkdir(exist_ok=True)
         for source in volume.get("projected", {}).get("sources", [volume]):
             for name, content in self._files(source).items():
-                (path / name).write_text(content)
+                (path / ".new").write_text(content)
+                (path / ".new").replace(path / name)
 
     def _files(self, source: Object) -> dict[str, str]:
         if "configMap" in source:

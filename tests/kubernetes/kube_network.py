@@ -26,8 +26,8 @@ class Network:
     def __init__(self, api: Api, work: Path) -> None:
         self._api, self._work = api, work
         self._proxy = Proxy()
-        self._inside: dict[str, str] = {"localhost": "127.0.0.1"}
-        self._outside = dict(self._inside)
+        self._outside: dict[str, str] = {"localhost": "127.0.0.1"}
+        self._inside = self._outside | {"kubernetes.default.svc": "127.0.0.1"}
         self._balancers: dict[str, str] = {}
 
     def refresh(self) -> None:

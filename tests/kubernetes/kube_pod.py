@@ -1,15 +1,18 @@
-"""The life of one pod: its processes, its readiness probe and its status."""
+"""The life of one pod: its processes, its probes and its status."""
 
 import http.client
 import ssl
 import subprocess
 import threading
+import time
 from datetime import datetime, timezone
 from pathlib import Path
 
 from kube_api import Api, Object
 from kube_container import Container
 from kube_network import OFFSET, loopback
+
+SYNC_SECONDS = 10
 
 
 class Pod(threading.Thread):
@@ -67,12 +70,19 @@ class Pod(threading.Thread):
                 return code
         if "command" in self._container and self._container["image"].endswith(":0.3.0"):
             return 127  # that image has no kubernetes.sh
-        self._process = Container(self._api, self._work, self._pod, self._container).start()
+        container = Container(self._api, self._work, self._pod, self._container)
+        self._process = container.start()
+        synced = time.monotonic()
         probe = self._container.get("readinessProbe", {"failureThreshold": 1})
         failures = probe["failureThreshold"]
         while self._process.poll() is None and not self.stopping.is_set():
             failures = 0 if "httpGet" not in probe or self._probe(probe["httpGet"]) else failures + 1
             self._report("Running", {"running": {}}, failures < probe["failureThreshold"])
+            if time.monotonic() > synced + SYNC_SECONDS:
+                synced = time.monotonic()
+                container.update_secrets()
+                if not container.is_alive():
+                    self._stop_process()
             self.stopping.wait(0.5)
         return self._process.returncode or 0
 

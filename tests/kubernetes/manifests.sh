@@ -5,7 +5,8 @@ FAULTY_RELEASE=2bf32aeab3e3760c5dfd559b7f681da87f19860d
 
 # Unpacks the old manifests, and overlays today's with a short minReadySeconds.
 prepare_manifests() {
-  mkdir -p "$WORK/old" "$WORK/new"
+  rm -rf "$WORK/old" "$WORK/new"
+  mkdir "$WORK/old" "$WORK/new"
   git -C "$GQ_ROOT" cat-file -e "$FAULTY_RELEASE" 2> /dev/null || quietly git -C "$GQ_ROOT" fetch --depth 1 origin "$FAULTY_RELEASE"
   git -C "$GQ_ROOT" archive "$FAULTY_RELEASE:deploy" | tar -x -C "$WORK/old"
   cp -R "$GQ_ROOT"/deploy/kubernetes* "$WORK/new"
@@ -97,18 +98,37 @@ check_image_rollback() {
   passed "the previous guard restarts the brokers on the 0.3.0 image"
 }
 
+# The first attempt forgets the fourth broker.
 check_adoption() {
-  local set values=(-f "$VALUES/quick.yaml")
-  [ "$1" != kubernetes ] || values+=(-f "$VALUES/insecure.yaml")
+  local set adopt=(helm upgrade --install gq "$CHART" --take-ownership --server-side=false -f "$VALUES/quick.yaml")
+  [ "$1" != kubernetes ] || adopt+=(-f "$VALUES/insecure.yaml")
   set=$(field statefulset/gq .metadata.uid)
-  forget_stops
-  quietly helm install gq "$CHART" "${values[@]}" --take-ownership --server-side=false
-  await "the restart by the chart" settled 3
-  prints "gq-3:2 gq-2:2 gq-1:2" stops
-  quietly change --set replicas=4
+  quietly kubectl scale statefulset gq --replicas=4
   await "four brokers" settled 4
+  forget_stops
+  rejected "gq-4 is not drained" "${adopt[@]}"
+  quietly "${adopt[@]}" --set replicas=4
+  await "the restart by the chart" settled 4
+  prints "gq-4:3 gq-3:3 gq-2:3 gq-1:3" stops
+  quietly change --set replicas=5
+  await "five brokers" settled 5
   prints "$set" field statefulset/gq .metadata.uid
   passed "the chart takes over $1"
+}
+
+# Server-side apply cannot remove the default that the API server added to the old update strategy.
+check_server_side() {
+  prepare_manifests
+  enter server-side
+  quietly kubectl apply --server-side -k "$WORK/old/kubernetes-secure"
+  await "three brokers" settled 3
+  rejected "only allowed for updateStrategy 'RollingUpdate'" kubectl apply --server-side -k "$WORK/new/kubernetes-secure"
+  quietly kubectl patch statefulset gq -p '{"spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": null}}}'
+  quietly kubectl apply --server-side -k "$WORK/new/kubernetes-secure"
+  await "the upgrade" settled 3
+  prints "gq-3:2 gq-2:2 gq-1:2" stops
+  quietly kubectl delete -k "$WORK/new/kubernetes-secure" --wait=false
+  passed "after one patch, server-side apply upgrades 0.3.0"
 }
 
 check_manifests() {
@@ -130,4 +150,5 @@ check_manifests() {
     fi
     quietly kubectl delete -k "$WORK/new/$folder" --wait=false
   done
+  $SHORT || check_server_side
 }
