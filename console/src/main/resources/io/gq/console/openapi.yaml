@@ -1912,6 +1912,8 @@ components:
         key_running_max: {type: integer}
         key_rate: {type: string}
         from_beginning: {type: boolean, description: Applies only when the queue is created.}
+        from_time: {type: string, description: "The start of a backfill queue's range, such as 2026-01-31T12:00:00Z."}
+        to_time: {type: string, description: "The end of the range, exclusive."}
         paused: {type: boolean, description: "If omitted, it stays as it is."}
     DefinedRoute:
       type: object
@@ -2451,6 +2453,16 @@ components:
         topic: {type: string, description: The default is the queue's name. A missing topic is created.}
         partitions: {type: integer, description: For a new topic.}
         from_beginning: {type: boolean, description: Also delivers the records that the topic already holds.}
+        from_time_ms:
+          type: integer
+          format: int64
+          description: >-
+            Creates a backfill queue, which starts at each partition's first record with at least this timestamp. With either time, the
+            topic must exist, from_beginning is ignored, and jobs must be false. Neither time may be in the future.
+        to_time_ms:
+          type: integer
+          format: int64
+          description: The queue finishes before each partition's first record with at least this timestamp.
         by_key: {type: boolean}
         priorities: {type: boolean}
         dead_letter_topic: {type: string}
@@ -2469,7 +2481,7 @@ components:
         oldest_ms: {type: integer, format: int64}
     Queue:
       type: object
-      required: [name, id, topic, partitions, jobs, by_key, priorities, dead_letter_topic, settings, depth, unavailable_partitions]
+      required: [name, id, topic, partitions, jobs, by_key, priorities, dead_letter_topic, finished, settings, depth, unavailable_partitions]
       properties:
         name: {type: string}
         id: {type: string}
@@ -2479,6 +2491,9 @@ components:
         by_key: {type: boolean}
         priorities: {type: boolean}
         dead_letter_topic: {type: string}
+        from_time_ms: {type: integer, format: int64, description: The start of a backfill queue's range.}
+        to_time_ms: {type: integer, format: int64, description: "The end of the range, exclusive."}
+        finished: {type: boolean, description: "The range has an end, and no partition has a record left to deliver."}
         settings: {$ref: "#/components/schemas/QueueSettings"}
         depth: {$ref: "#/components/schemas/Depth", description: Summed over the available partitions.}
         unavailable_partitions: {type: array, items: {type: integer}}

@@ -267,10 +267,11 @@ public final class ControllerProposals {
         CompactionRules.checkDeadLetterTopic(image, policy.deadLetterTopic());
         QueueImage queue =
                 new QueueImage(new QueueId(uuid()), name, found.partitions().size(), fromStart, policy);
+        Feature needed = policy.range().any() ? Feature.QUEUE_RANGES : Feature.QUEUES;
         return propose(
                 image,
                 command(image)
-                        .setNeedsFeatureLevel(Feature.QUEUES.level())
+                        .setNeedsFeatureLevel(needed.level())
                         .setPutQueue(PutQueueCommand.newBuilder()
                                 .setTopicId(Wire.topicId(found.id()))
                                 .setQueue(Wire.queue(queue))));

@@ -94,7 +94,9 @@ public enum Feature {
     DRY_RUNS(4),
 
     /** Tiered topics: their settings, the store's marker in the controller's log, and the commands and rows of their extents. */
-    TIERING(4);
+    TIERING(4),
+    /** Backfill queues: their time range in the controller's log, and the step and rows that end them in a partition. */
+    QUEUE_RANGES(4);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

@@ -196,6 +196,12 @@ final class PartitionLoadService implements LoadService {
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new BrokerException(ErrorCode.INVALID_REQUEST, "A queue definition is invalid: " + e.getMessage(), e);
         }
+        if (original.policy().range().any() && image.featureLevel() < Feature.QUEUE_RANGES.level()) {
+            throw new BrokerException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "Queue '" + original.name()
+                            + "' has a time range, which needs feature level 4; run gq-admin finalize-upgrade.");
+        }
         String letters =
                 queue.getDeadLetterTopic().isEmpty() ? original.policy().deadLetterTopic() : queue.getDeadLetterTopic();
         return new QueueImage(

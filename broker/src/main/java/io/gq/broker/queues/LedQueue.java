@@ -3,6 +3,7 @@ package io.gq.broker.queues;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.letters.DeadLetters;
 import io.gq.broker.limits.SharedLimits;
+import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImage.PlacedQueue;
 import io.gq.controller.image.QueueImage;
@@ -13,9 +14,13 @@ import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.proto.v1.QueueProgress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A queue in a partition that this broker leads, for one term. */
 final class LedQueue {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LedQueue.class);
 
     private final HostedPartition replica;
     private final long term;
@@ -25,6 +30,7 @@ final class LedQueue {
     private final AtomicBoolean opening = new AtomicBoolean();
     private volatile PlacedQueue placed;
     private volatile boolean slow;
+    private volatile boolean warned;
     private boolean announced;
 
     LedQueue(
@@ -98,17 +104,34 @@ final class LedQueue {
             return first;
         }
         if (opening.compareAndSet(false, true)) {
-            long start = queue().startOffset(partition(), replica.view().logStartOffset(), leader.endOffset());
-            // A queue that skips the topic's jobs must not complete their batches, for which it would count nothing.
-            CompletableFuture<Long> cancelled = queue().policy().jobs() && !queue().fromStart()
-                    ? CompletableFuture.completedFuture(replica.deliveries().completions())
-                            .thenCompose(CompletionJobs::cancelAll)
-                    : CompletableFuture.completedFuture(0L);
-            CompletableFuture<?> unused = cancelled
-                    .thenCompose(count -> leader.open(start, image.version()))
-                    .whenComplete((done, failure) -> opening.set(false));
+            CompletableFuture<Void> opened = queue().policy().range().any() ? openRange(image) : openAtOffset(image);
+            CompletableFuture<?> unused = opened.whenComplete((done, failure) -> opening.set(false));
         }
         return false;
+    }
+
+    private CompletableFuture<Void> openAtOffset(ClusterImage image) {
+        long start = queue().startOffset(partition(), replica.view().logStartOffset(), leader.endOffset());
+        // A queue that skips the topic's jobs must not complete their batches, for which it would count nothing.
+        CompletableFuture<Long> cancelled = queue().policy().jobs() && !queue().fromStart()
+                ? CompletableFuture.completedFuture(replica.deliveries().completions())
+                        .thenCompose(CompletionJobs::cancelAll)
+                : CompletableFuture.completedFuture(0L);
+        return cancelled.thenCompose(count -> leader.open(start, image.version()));
+    }
+
+    private CompletableFuture<Void> openRange(ClusterImage image) {
+        return leader.openRange(partition() >= queue().firstPartitions(), image.version())
+                .whenComplete((done, failure) -> {
+                    if (failure != null && leads() && !warned) {
+                        warned = true;
+                        LOG.warn(
+                                "queue could not resolve its time range and keeps trying queue={} group={} cause={}",
+                                queue().name(),
+                                replica.id(),
+                                ErrorMapping.toBrokerException(failure).getMessage());
+                    }
+                });
     }
 
     /** May read the disk. */

@@ -89,7 +89,13 @@ public final class NodeQueues {
 
     private LeaderQueueService service(FeatureContext context, TopicService authorizedTopics) {
         QueueAdmin admin = new QueueAdmin(
-                env.images(), context.proposals(), context.changes(), authorizedTopics, sync, cluster.timeout());
+                env.images(),
+                context.proposals(),
+                context.changes(),
+                authorizedTopics,
+                sync,
+                context.state().clock(),
+                cluster.timeout());
         return new LeaderQueueService(env, admin, queues, context.mode());
     }
 

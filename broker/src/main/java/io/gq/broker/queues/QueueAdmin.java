@@ -14,6 +14,7 @@ import io.gq.controller.topic.QueueControl;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.QueueRange;
 import io.gq.core.TopicId;
 import io.gq.core.TopicName;
 import io.gq.core.queue.QueuePolicy;
@@ -24,6 +25,8 @@ import io.gq.core.service.QueueService.Queue;
 import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicSpec;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +45,7 @@ final class QueueAdmin {
     private final MetadataChanges changes;
     private final TopicService topics;
     private final QueueSync sync;
+    private final InstantSource clock;
     private final Duration timeout;
 
     /** @param topics checks that the caller may create the dead-letter topic */
@@ -51,12 +55,14 @@ final class QueueAdmin {
             MetadataChanges changes,
             TopicService topics,
             QueueSync sync,
+            InstantSource clock,
             Duration timeout) {
         this.images = images;
         this.proposals = proposals;
         this.changes = changes;
         this.topics = topics;
         this.sync = sync;
+        this.clock = clock;
         this.timeout = timeout;
     }
 
@@ -74,6 +80,7 @@ final class QueueAdmin {
                 .map(topic -> topic.partitions().size())
                 .orElse(partitionsIfMissing);
         check(queue.policy(), queue.topic(), partitions);
+        check(queue.policy().range());
         Optional<PlacedQueue> present = image.queue(queue.name());
         if (present.isPresent()) {
             throw new BrokerException(ErrorCode.QUEUE_EXISTS, QueueControl.existsMessage(present.get()));
@@ -93,6 +100,23 @@ final class QueueAdmin {
                     "running_max",
                     Integer.toString(running),
                     "at least " + partitions + ", one for each partition of topic " + topic);
+        }
+    }
+
+    /** A time becomes an offset when the queue opens, and one that has not come has no offset yet. */
+    private void check(QueueRange range) {
+        if (range.any()) {
+            QueueChecks.feature(images, Feature.QUEUE_RANGES, "a queue with a time range");
+        }
+        range.from().ifPresent(time -> checkPast("from_time", time));
+        range.to().ifPresent(time -> checkPast("to_time", time));
+    }
+
+    private void checkPast(String name, Instant time) {
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        if (time.isAfter(now)) {
+            throw QueueChecks.invalid(
+                    name, time.toString(), "a time that is not in the future; it is " + now + " on the broker");
         }
     }
 
@@ -131,6 +155,13 @@ final class QueueAdmin {
 
     private CompletableFuture<Queue> opened(ClusterImage image, PlacedQueue placed) {
         return sync.opened(image, placed).thenApply(opened -> {
+            if (!opened && placed.queue().policy().range().any()) {
+                throw new BrokerException(
+                        ErrorCode.TIMEOUT,
+                        "Queue '" + placed.queue().name()
+                                + "' was created, but not every partition has resolved its time range yet. "
+                                + "They keep trying; check the partitions' leaders and the object store.");
+            }
             // A queue that reads from the start misses nothing, however late it opens.
             if (!opened && !placed.queue().fromStart()) {
                 throw new BrokerException(

@@ -3,6 +3,7 @@ package io.gq.broker.queues;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
+import io.gq.core.QueueRange;
 import io.gq.core.Rate;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.LeaseRequest;
@@ -39,7 +40,8 @@ final class QueueRequests {
                 Duration.ofMillis(request.getHoldMs()),
                 request.getJobs(),
                 limits(request.getRunningMax(), request.getRate(), request.getKeyRunningMax(), request.getKeyRate()),
-                false);
+                false,
+                range(request));
         return new QueueService.NewQueue(request.getName(), request.getTopic(), request.getFromStart(), policy);
     }
 
@@ -64,7 +66,18 @@ final class QueueRequests {
                         request.hasKeyRate()
                                 ? request.getKeyRate()
                                 : limits.keyRate().toString()),
-                request.hasPaused() ? request.getPaused() : policy.paused());
+                request.hasPaused() ? request.getPaused() : policy.paused(),
+                policy.range());
+    }
+
+    private static QueueRange range(CreateQueueRequest request) {
+        try {
+            return QueueRange.ofMillis(
+                    request.hasFromTimeMs() ? request.getFromTimeMs() : null,
+                    request.hasToTimeMs() ? request.getToTimeMs() : null);
+        } catch (IllegalArgumentException e) {
+            throw new BrokerException(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
+        }
     }
 
     private static Duration orDefault(long ms, Duration fallback) {

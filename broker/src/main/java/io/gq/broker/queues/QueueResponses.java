@@ -55,8 +55,10 @@ final class QueueResponses {
     private QueueResponses() {}
 
     static QueueInfo info(QueueService.Queue queue) {
-        return QueueInfo.newBuilder()
-                .setName(queue.name())
+        QueueInfo.Builder info = QueueInfo.newBuilder();
+        queue.policy().range().fromMs().ifPresent(info::setFromTimeMs);
+        queue.policy().range().toMs().ifPresent(info::setToTimeMs);
+        return info.setName(queue.name())
                 .setQueueId(Wire.topicId(new TopicId(queue.id().value())))
                 .setTopic(TopicRef.newBuilder().setName(queue.topic()).setId(Wire.topicId(queue.topicId())))
                 .setPartitions(queue.partitions())
@@ -154,6 +156,7 @@ final class QueueResponses {
                 .setCancelled(depth.cancelled())
                 .setAcknowledged(depth.acknowledged())
                 .setBuried(depth.buried())
+                .setFinished(depth.finished())
                 .setOldestMs(depth.oldest().toMillis())));
         return response.build();
     }

@@ -145,7 +145,8 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
                         queue.hold(),
                         queue.jobs(),
                         queue.limits(),
-                        queue.paused()));
+                        queue.paused(),
+                        queue.range()));
     }
 
     @Override
@@ -240,7 +241,8 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
                 policy.retries(),
                 policy.hold(),
                 policy.jobs(),
-                policy.limits())));
+                policy.limits(),
+                policy.range())));
     }
 
     @Override

@@ -7,10 +7,12 @@ import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
+import io.gq.cli.support.Values;
 import io.gq.client.GqClient;
 import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueDescription;
 import io.gq.client.queue.Queues;
+import io.gq.core.QueueRange;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
         examples = {
             "gq-admin create-queue emails --partitions 3 --max-attempts 10",
             "gq-admin create-queue billing --topic orders --order key",
+            "gq-admin create-queue reindex --topic orders --from-time 2026-01-01 --to-time 2026-02-01 --rate 500/s",
             "gq-admin create-queue reports --jobs --lease 2m"
         })
 public final class CreateQueueCommand extends ClientCommand {
@@ -65,6 +68,22 @@ public final class CreateQueueCommand extends ClientCommand {
 
     @Option(names = "--from-beginning", description = "Also deliver the records that the topic already holds.")
     boolean fromBeginning;
+
+    @Option(
+            names = "--from-time",
+            paramLabel = "TIME",
+            description = "Start at the first record at or after this time:"
+                    + " 2026-01-31T12:00, Unix time in seconds or milliseconds, or -10m.")
+    @Nullable
+    String fromTime;
+
+    @Option(
+            names = "--to-time",
+            paramLabel = "TIME",
+            description = "Finish before the first record at or after this time, which must not be in the future."
+                    + " Without --from-time, start at the beginning.")
+    @Nullable
+    String toTime;
 
     @Option(
             names = "--dead-letters",
@@ -104,6 +123,7 @@ public final class CreateQueueCommand extends ClientCommand {
                 .topic(source)
                 .jobs(jobs)
                 .fromStart(fromBeginning)
+                .range(range())
                 .deadLetterTopic(deadLetters)
                 .byKey(order == Order.KEY)
                 .priorities(priorities)
@@ -112,7 +132,8 @@ public final class CreateQueueCommand extends ClientCommand {
         if (partitions != null) {
             PartitionCount.check(client, limit, source, partitions);
         }
-        boolean withTopic = topic == null || partitions != null || jobs;
+        // A new topic has no history, so a range over one is a mistake.
+        boolean withTopic = (topic == null && fromTime == null && toTime == null) || partitions != null || jobs;
         int count = partitions == null ? 0 : partitions;
         Function<Queues, QueueDescription> create =
                 queues -> withTopic ? queues.createWithTopic(settings.build(), count) : queues.create(settings.build());
@@ -125,5 +146,22 @@ public final class CreateQueueCommand extends ClientCommand {
         QueueDescription queue = create.apply(client.queues().within(limit));
         reply(QueueText.json(queue), QueueText.of(queue));
         return ExitCodes.OK;
+    }
+
+    private QueueRange range() {
+        if (fromBeginning && fromTime != null) {
+            throw new UsageException("Use either --from-beginning or --from-time.");
+        }
+        if (jobs && (fromTime != null || toTime != null)) {
+            throw new UsageException(
+                    "A job queue cannot have a time range. Replay its topic with --topic and another queue name, without --jobs.");
+        }
+        try {
+            return QueueRange.ofMillis(
+                    fromTime == null ? null : Values.time("--from-time", fromTime),
+                    toTime == null ? null : Values.time("--to-time", toTime));
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
     }
 }

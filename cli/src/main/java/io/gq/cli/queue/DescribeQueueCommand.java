@@ -16,6 +16,7 @@ import io.gq.core.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Show a queue's settings and record counts.",
-            "WAITING records are in retry backoff, and DELAYED records are not yet due. DONE counts acknowledgements since the queue was created. OLDEST is the age of the oldest unacknowledged record."
+            "WAITING records are in retry backoff, and DELAYED records are not yet due. DONE counts acknowledgements since the queue was created. OLDEST is the age of the oldest unacknowledged record. A queue with a time range also shows its progress."
         })
 @CommandHelp(
         subject = Subject.QUEUES,
@@ -45,7 +46,8 @@ public final class DescribeQueueCommand extends ClientCommand {
         QueueDescription queue = client.queues().within(limit).describe(name);
         Table table = new Table("PARTITION", "READY", "LEASED", "WAITING", "DEAD LETTERS", "DONE", "OLDEST", "DELAYED");
         List<JsonObject> partitions = new ArrayList<>();
-        client.queues().within(limit).partitionDepths(name).forEach((partition, depth) -> {
+        Map<Integer, QueueDepth> depths = client.queues().within(limit).partitionDepths(name);
+        depths.forEach((partition, depth) -> {
             table.row(
                     partition,
                     depth.ready(),
@@ -58,12 +60,14 @@ public final class DescribeQueueCommand extends ClientCommand {
             partitions.add(json(partition, depth));
         });
         JsonObject json = QueueText.json(queue).with("depth", partitions);
-        long delayed = delayed(client, limit, queue);
+        long delayed = queue.range().to().isPresent() ? 0 : delayed(client, limit, queue);
         json.put("delayed", delayed);
+        json.put("finished", depths.values().stream().allMatch(QueueDepth::finished));
         reply(
                 json,
                 QueueText.of(queue)
                         + table.text()
+                        + (queue.range().any() ? QueueText.progress(depths.values()) : "")
                         + (delayed == 0
                                 ? ""
                                 : Amounts.count(delayed, "record") + " of " + queue.topic()

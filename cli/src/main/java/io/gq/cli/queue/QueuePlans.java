@@ -16,6 +16,7 @@ import io.gq.core.queue.JobTopics;
 import io.gq.core.queue.QueuePolicy;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +46,8 @@ public final class QueuePlans {
             throw new GqException(ErrorCode.QUEUE_EXISTS, "Queue '" + queue.name() + "' already exists.");
         }
         Admin admin = client.admin().within(limit);
-        Change change = new Change(
-                "create " + (queue.jobs() ? "job queue " : "queue ") + queue.name() + " over topic " + queue.topic());
+        Change change = new Change("create " + (queue.jobs() ? "job queue " : "queue ") + queue.name() + " over topic "
+                + queue.topic() + QueueText.of(queue.range()));
         if (partitions != null && Topics.find(admin, queue.topic()).isEmpty()) {
             int count = admin.validateTopic(new NewTopic(queue.topic(), partitions, 0, Map.of()))
                     .partitions()
@@ -87,7 +88,8 @@ public final class QueuePlans {
                         queue.hold(),
                         queue.jobs(),
                         queue.limits(),
-                        queue.paused()))
+                        queue.paused(),
+                        queue.range()))
                 .validated();
         if (policy.jobs()) {
             JobTopics.checkName(
@@ -109,10 +111,11 @@ public final class QueuePlans {
                 policy.hold(),
                 policy.jobs(),
                 policy.limits(),
-                policy.paused()));
+                policy.paused(),
+                policy.range()));
         Change change = new Change("alter queue " + queue.name());
         after.forEach((setting, value) -> {
-            if (!value.equals(before.get(setting))) {
+            if (!Objects.equals(value, before.get(setting))) {
                 change.with(setting + ": " + before.get(setting) + " -> " + value);
             }
         });
@@ -132,6 +135,7 @@ public final class QueuePlans {
                 .withOrder(queue.byKey(), queue.priorities())
                 .withHold(queue.hold())
                 .withLimits(queue.limits())
+                .withRange(queue.range())
                 .withDeadLetterTopic(
                         queue.deadLetterTopic().isEmpty() ? queue.name() + "-dead" : queue.deadLetterTopic());
     }

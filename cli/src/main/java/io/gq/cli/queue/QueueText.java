@@ -6,8 +6,11 @@ import io.gq.cli.support.Values;
 import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
 import io.gq.core.QueueLimits;
+import io.gq.core.QueueRange;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -36,11 +39,14 @@ final class QueueText {
                 .with("rate", queue.limits().rate().toString())
                 .with("key_running_max", queue.limits().keyRunning())
                 .with("key_rate", queue.limits().keyRate().toString())
-                .with("paused", queue.paused());
+                .with("paused", queue.paused())
+                .with("from_time_ms", queue.range().fromMs().orElse(null))
+                .with("to_time_ms", queue.range().toMs().orElse(null));
     }
 
     static String of(QueueDescription queue) {
-        return (queue.jobs() ? "job queue " : "queue ") + queue.name() + " over topic " + queue.topic() + ": lease "
+        return (queue.jobs() ? "job queue " : "queue ") + queue.name() + " over topic " + queue.topic()
+                + of(queue.range()) + ": lease "
                 + Values.text(queue.lease()) + ", "
                 + Amounts.count(queue.attemptsMax(), "attempt") + ", backoff " + retries(queue) + ", dead letters in "
                 + queue.deadLetterTopic()
@@ -48,6 +54,30 @@ final class QueueText {
                 + (queue.priorities() ? "; by priority" : "")
                 + (queue.hold().isZero() ? "" : "; holds records for " + Values.text(queue.hold()))
                 + limits(queue.limits()) + (queue.paused() ? "; PAUSED" : "") + "\n";
+    }
+
+    /** Continues a phrase that names the topic. */
+    static String of(QueueRange range) {
+        return range.any()
+                ? " from " + range.from().map(Instant::toString).orElse("the beginning")
+                        + range.to().map(time -> " to " + time).orElse(" on")
+                : "";
+    }
+
+    /** The line that reports how far a backfill is. */
+    static String progress(Collection<QueueDepth> partitions) {
+        long done = partitions.stream().mapToLong(QueueDepth::acknowledged).sum();
+        long dead = partitions.stream()
+                .mapToLong(depth -> depth.deadLetters() - depth.dead())
+                .sum();
+        long open = partitions.stream()
+                .mapToLong(depth -> depth.ready() + depth.leased() + depth.waiting() + depth.dead())
+                .sum();
+        String counts = Amounts.count(done, "record") + " done, " + Amounts.count(dead, "dead letter");
+        return partitions.stream().allMatch(QueueDepth::finished)
+                ? "backfill finished: " + counts + "\n"
+                : "backfill at " + 100 * (done + dead) / Math.max(1, done + dead + open) + " %: " + counts + ", "
+                        + Amounts.count(open, "record") + " left\n";
     }
 
     private static String limits(QueueLimits limits) {
@@ -83,6 +113,7 @@ final class QueueText {
                 .with("oldest_ms", depth.oldest().toMillis())
                 .with("delayed", depth.delayed())
                 .with("dead_letters", depth.deadLetters())
-                .with("cancelled", depth.cancelled());
+                .with("cancelled", depth.cancelled())
+                .with("finished", depth.finished());
     }
 }

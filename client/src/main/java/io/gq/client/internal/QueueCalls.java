@@ -51,6 +51,12 @@ public final class QueueCalls {
     }
 
     public CreateQueueResponse create(CreateQueueRequest request, Duration timeout) {
+        if (request.hasFromTimeMs() || request.hasToTimeMs()) {
+            require(
+                    Feature.QUEUE_RANGES,
+                    "A queue with a time range",
+                    timeout); // an older broker would ignore the range
+        }
         try {
             return anyBroker()
                     .awaitReply(QueuesGrpc.getCreateMethod(), request, timeout)

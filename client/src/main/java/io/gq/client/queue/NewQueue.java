@@ -1,6 +1,7 @@
 package io.gq.client.queue;
 
 import io.gq.core.QueueLimits;
+import io.gq.core.QueueRange;
 import java.time.Duration;
 import java.util.List;
 
@@ -20,6 +21,7 @@ import java.util.List;
  * @param hold the age at which an unacknowledged record becomes a dead letter; zero for no limit
  * @param jobs whether the queue holds jobs
  * @param limits concurrency and rate limits
+ * @param range the history that a backfill queue delivers; unless it is {@link QueueRange#NONE}, {@code fromStart} is ignored
  */
 public record NewQueue(
         String name,
@@ -35,10 +37,45 @@ public record NewQueue(
         List<Duration> retries,
         Duration hold,
         boolean jobs,
-        QueueLimits limits) {
+        QueueLimits limits,
+        QueueRange range) {
 
     public NewQueue {
         retries = List.copyOf(retries);
+    }
+
+    /** Specifies a queue without a time range. */
+    public NewQueue(
+            String name,
+            String topic,
+            boolean fromStart,
+            Duration lease,
+            int attemptsMax,
+            Duration retryFirst,
+            Duration retryMax,
+            String deadLetterTopic,
+            boolean byKey,
+            boolean priorities,
+            List<Duration> retries,
+            Duration hold,
+            boolean jobs,
+            QueueLimits limits) {
+        this(
+                name,
+                topic,
+                fromStart,
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                QueueRange.NONE);
     }
 
     /** Specifies a queue without ordering, priorities or limits. */
@@ -113,7 +150,8 @@ public record NewQueue(
                 times,
                 limit,
                 jobs,
-                most);
+                most,
+                range);
     }
 
     /** Returns a builder with default settings for a queue over the topic of the same name. */
@@ -137,6 +175,7 @@ public record NewQueue(
         private Duration hold = Duration.ZERO;
         private boolean jobs;
         private QueueLimits limits = QueueLimits.NONE;
+        private QueueRange range = QueueRange.NONE;
 
         private Builder(String name) {
             this.name = name;
@@ -221,6 +260,12 @@ public record NewQueue(
             return this;
         }
 
+        /** Sets the history to deliver, which makes it a backfill queue. Neither time may be in the future. Not for job queues. */
+        public Builder range(QueueRange times) {
+            range = times;
+            return this;
+        }
+
         public NewQueue build() {
             return new NewQueue(
                     name,
@@ -236,7 +281,8 @@ public record NewQueue(
                     retries,
                     hold,
                     jobs,
-                    limits);
+                    limits,
+                    range);
         }
     }
 }

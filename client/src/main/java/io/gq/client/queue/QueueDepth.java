@@ -17,6 +17,7 @@ import java.util.Collection;
  * @param deadLetters currently dead, that is, not redriven, discarded or deleted by retention; below feature level 3,
  *     every record that has died
  * @param cancelled cancelled jobs that are still within the deduplication window
+ * @param finished whether the queue's range has an end, and every record before it is acknowledged, purged or a dead letter
  */
 public record QueueDepth(
         long ready,
@@ -28,7 +29,23 @@ public record QueueDepth(
         Duration oldest,
         long delayed,
         long deadLetters,
-        long cancelled) {
+        long cancelled,
+        boolean finished) {
+
+    /** Creates the depth of a queue that has not finished. */
+    public QueueDepth(
+            long ready,
+            long leased,
+            long waiting,
+            long dead,
+            long acknowledged,
+            long buried,
+            Duration oldest,
+            long delayed,
+            long deadLetters,
+            long cancelled) {
+        this(ready, leased, waiting, dead, acknowledged, buried, oldest, delayed, deadLetters, cancelled, false);
+    }
 
     /** Creates a depth without delayed, cancelled or redriven records. */
     public QueueDepth(
@@ -42,7 +59,7 @@ public record QueueDepth(
     }
 
     static QueueDepth sum(Collection<QueueDepth> all) {
-        QueueDepth sum = new QueueDepth(0, 0, 0, 0, 0, 0, Duration.ZERO);
+        QueueDepth sum = new QueueDepth(0, 0, 0, 0, 0, 0, Duration.ZERO, 0, 0, 0, !all.isEmpty());
         for (QueueDepth one : all) {
             sum = new QueueDepth(
                     sum.ready + one.ready,
@@ -54,7 +71,8 @@ public record QueueDepth(
                     sum.oldest.compareTo(one.oldest) < 0 ? one.oldest : sum.oldest,
                     sum.delayed + one.delayed,
                     sum.deadLetters + one.deadLetters,
-                    sum.cancelled + one.cancelled);
+                    sum.cancelled + one.cancelled,
+                    sum.finished && one.finished);
         }
         return sum;
     }

@@ -1,6 +1,7 @@
 package io.gq.client.queue;
 
 import io.gq.core.QueueLimits;
+import io.gq.core.QueueRange;
 import java.time.Duration;
 import java.util.List;
 
@@ -24,10 +25,47 @@ public record QueueDescription(
         Duration hold,
         boolean jobs,
         QueueLimits limits,
-        boolean paused) {
+        boolean paused,
+        QueueRange range) {
 
     public QueueDescription {
         retries = List.copyOf(retries);
+    }
+
+    /** Describes a queue without a time range. */
+    public QueueDescription(
+            String name,
+            String topic,
+            int partitions,
+            Duration lease,
+            int attemptsMax,
+            Duration retryFirst,
+            Duration retryMax,
+            String deadLetterTopic,
+            boolean byKey,
+            boolean priorities,
+            List<Duration> retries,
+            Duration hold,
+            boolean jobs,
+            QueueLimits limits,
+            boolean paused) {
+        this(
+                name,
+                topic,
+                partitions,
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                paused,
+                QueueRange.NONE);
     }
 
     /** Describes a queue that is not paused. */

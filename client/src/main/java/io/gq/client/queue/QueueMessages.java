@@ -1,6 +1,7 @@
 package io.gq.client.queue;
 
 import io.gq.core.QueueLimits;
+import io.gq.core.QueueRange;
 import io.gq.core.Rate;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordHeader;
@@ -19,8 +20,10 @@ final class QueueMessages {
     private QueueMessages() {}
 
     static CreateQueueRequest.Builder request(NewQueue queue) {
-        return CreateQueueRequest.newBuilder()
-                .setName(queue.name())
+        CreateQueueRequest.Builder request = CreateQueueRequest.newBuilder();
+        queue.range().fromMs().ifPresent(request::setFromTimeMs);
+        queue.range().toMs().ifPresent(request::setToTimeMs);
+        return request.setName(queue.name())
                 .setTopic(queue.topic())
                 .setFromStart(queue.fromStart())
                 .setLeaseMs(queue.lease().toMillis())
@@ -59,7 +62,10 @@ final class QueueMessages {
                         Rate.of(queue.getRate()),
                         queue.getKeyRunningMax(),
                         Rate.of(queue.getKeyRate())),
-                queue.getPaused());
+                queue.getPaused(),
+                QueueRange.ofMillis(
+                        queue.hasFromTimeMs() ? queue.getFromTimeMs() : null,
+                        queue.hasToTimeMs() ? queue.getToTimeMs() : null));
     }
 
     static QueueDepth depth(QueuePartitionDepth depth) {
@@ -73,7 +79,8 @@ final class QueueMessages {
                 Duration.ofMillis(depth.getOldestMs()),
                 depth.getDelayed(),
                 depth.hasDeadLetters() ? depth.getDeadLetters() : depth.getDead() + depth.getBuried(),
-                depth.getCancelled());
+                depth.getCancelled(),
+                depth.getFinished());
     }
 
     static WorkerDescription worker(QueueWorker worker) {

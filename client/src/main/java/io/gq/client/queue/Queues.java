@@ -57,7 +57,7 @@ public final class Queues {
     }
 
     /**
-     * Creates a queue over an existing topic. The queue receives every record that is written after this returns.
+     * Creates a queue over an existing topic. Unless its range has an end, it receives every record that is written after this returns.
      *
      * @throws GqException UNKNOWN_TOPIC, QUEUE_EXISTS or INVALID_REQUEST
      */

@@ -9,6 +9,7 @@ import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.QueueRange;
 import io.gq.core.queue.JobTopics;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.service.Principal;
@@ -19,7 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Creates a queue and, if it is missing, its topic. */
+/** Creates a queue and, if it is missing, its topic. A backfill queue needs a topic that exists. */
 record QueueCreation(Cluster cluster, Principal principal, String name, NewQueue body) {
 
     record NewQueue(
@@ -27,6 +28,8 @@ record QueueCreation(Cluster cluster, Principal principal, String name, NewQueue
             @Nullable String topic,
             int partitions,
             boolean fromBeginning,
+            @Nullable Long fromTimeMs,
+            @Nullable Long toTimeMs,
             @Nullable Boolean byKey,
             @Nullable Boolean priorities,
             @Nullable String deadLetterTopic,
@@ -37,7 +40,8 @@ record QueueCreation(Cluster cluster, Principal principal, String name, NewQueue
                     .withOrder(
                             requireNonNullElse(byKey, base.byKey()),
                             requireNonNullElse(priorities, jobs || base.priorities()))
-                    .withDeadLetterTopic(requireNonNullElse(deadLetterTopic, base.deadLetterTopic()));
+                    .withDeadLetterTopic(requireNonNullElse(deadLetterTopic, base.deadLetterTopic()))
+                    .withRange(Inputs.parsed(() -> QueueRange.ofMillis(fromTimeMs, toTimeMs)));
             return settings == null ? policy : settings.applyTo(policy);
         }
     }
@@ -75,7 +79,8 @@ record QueueCreation(Cluster cluster, Principal principal, String name, NewQueue
         queues.validate(
                 principal, new QueueService.NewQueue(name, topic(), body.fromBeginning(), policy), body.partitions());
         // On a new topic, the queue must not skip what a concurrent client writes before the queue has opened.
-        boolean missing = cluster.findTopic(principal, topic()).isEmpty();
+        boolean missing =
+                !policy.range().any() && cluster.findTopic(principal, topic()).isEmpty();
         return (missing ? createTopic() : completedFuture(cluster.topic(principal, topic()))).thenCompose(topic -> {
             check(topic);
             return queues.create(

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Lists, creates, changes and deletes queues. */
 final class QueuesResource {
 
+    /** @param finished set only for a single partition that has finished */
     record Depth(
             long ready,
             long leased,
@@ -31,9 +33,10 @@ final class QueuesResource {
             long dead,
             long cancelled,
             long acknowledged,
-            long oldestMs) {
+            long oldestMs,
+            @Nullable Boolean finished) {
 
-        static final Depth EMPTY = new Depth(0, 0, 0, 0, 0, 0, 0, 0);
+        static final Depth EMPTY = new Depth(0, 0, 0, 0, 0, 0, 0, 0, null);
 
         static Depth of(QueueDepth depth) {
             return new Depth(
@@ -44,7 +47,8 @@ final class QueuesResource {
                     depth.deadLetters(),
                     depth.cancelled(),
                     depth.acknowledged(),
-                    depth.oldest().toMillis());
+                    depth.oldest().toMillis(),
+                    depth.finished() ? true : null);
         }
 
         Depth plus(Depth other) {
@@ -56,7 +60,8 @@ final class QueuesResource {
                     dead + other.dead,
                     cancelled + other.cancelled,
                     acknowledged + other.acknowledged,
-                    Math.max(oldestMs, other.oldestMs));
+                    Math.max(oldestMs, other.oldestMs),
+                    null);
         }
     }
 
@@ -69,6 +74,9 @@ final class QueuesResource {
             boolean byKey,
             boolean priorities,
             String deadLetterTopic,
+            @Nullable Long fromTimeMs,
+            @Nullable Long toTimeMs,
+            boolean finished,
             QueueSettings settings,
             Depth depth,
             List<Integer> unavailablePartitions) {}
@@ -176,6 +184,12 @@ final class QueuesResource {
                 policy.byKey(),
                 policy.priorities(),
                 policy.deadLetterTopic(),
+                policy.range().fromMs().orElse(null),
+                policy.range().toMs().orElse(null),
+                partitions.values().stream()
+                                .filter(depth -> depth.finished() != null)
+                                .count()
+                        >= queue.partitions(),
                 QueueSettings.of(policy),
                 partitions.values().stream().reduce(Depth.EMPTY, Depth::plus),
                 Page.missing(queue.partitions(), partitions.keySet().stream()));

@@ -6,6 +6,7 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.QueueId;
 import io.gq.core.QueueLimits;
+import io.gq.core.QueueRange;
 import io.gq.core.Rate;
 import io.gq.core.TopicId;
 import io.gq.core.queue.QueuePolicy;
@@ -125,8 +126,10 @@ public final class Wire {
     /** A queue as stored. */
     public static QueueRecord queue(QueueImage queue) {
         QueuePolicy policy = queue.policy();
-        return QueueRecord.newBuilder()
-                .setName(queue.name())
+        QueueRecord.Builder stored = QueueRecord.newBuilder();
+        policy.range().fromMs().ifPresent(stored::setFromTimeMs);
+        policy.range().toMs().ifPresent(stored::setToTimeMs);
+        return stored.setName(queue.name())
                 .setQueueId(topicId(new TopicId(queue.id().value())))
                 .setFirstPartitions(queue.firstPartitions())
                 .setFromStart(queue.fromStart())
@@ -151,7 +154,7 @@ public final class Wire {
                 .build();
     }
 
-    /** @throws IllegalArgumentException where the id or a limit is none */
+    /** @throws IllegalArgumentException if the id, a limit or the range is invalid */
     public static QueueImage queue(QueueRecord stored) {
         return new QueueImage(
                 new QueueId(topicId(stored.getQueueId()).value()),
@@ -174,7 +177,10 @@ public final class Wire {
                                 Rate.of(stored.getRate()),
                                 stored.getKeyRunningMax(),
                                 Rate.of(stored.getKeyRate())),
-                        stored.getPaused()),
+                        stored.getPaused(),
+                        QueueRange.ofMillis(
+                                stored.hasFromTimeMs() ? stored.getFromTimeMs() : null,
+                                stored.hasToTimeMs() ? stored.getToTimeMs() : null)),
                 stored.getShareGroup(),
                 stored.getStartOffsetsMap(),
                 stored.getFormerNamesList());

@@ -3,6 +3,7 @@ package io.gq.core.definitions;
 import static io.gq.core.definitions.Definitions.orNone;
 
 import io.gq.core.QueueLimits;
+import io.gq.core.QueueRange;
 import io.gq.core.Rate;
 import io.gq.core.TopicName;
 import io.gq.core.queue.JobTopics;
@@ -19,11 +20,13 @@ import io.gq.core.security.Resource;
 import io.gq.core.security.ResourceType;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -35,9 +38,10 @@ public final class DocumentReader {
     private static final List<String> DOCUMENT =
             names("version partial warnings topic_defaults topics queues routes schedules acls");
     private static final List<String> TOPIC = names("name partitions replicas config");
-    private static final List<String> QUEUE = names(
-            "name topic jobs by_key priorities dead_letter_topic lease max_attempts"
-                    + " retry_first retry_max retries hold running_max rate key_running_max key_rate from_beginning paused");
+    private static final List<String> QUEUE =
+            names("name topic jobs by_key priorities dead_letter_topic lease max_attempts"
+                    + " retry_first retry_max retries hold running_max rate key_running_max key_rate from_beginning"
+                    + " from_time to_time paused");
     private static final List<String> ROUTE =
             names("name source rules all_matches default_target dead_letter_topic from_beginning paused");
     private static final List<String> RULE = names("condition target");
@@ -158,7 +162,14 @@ public final class DocumentReader {
                         fields.optional("rate", Rate::of, Rate.NONE),
                         fields.count("key_running_max", 0, 0),
                         fields.optional("key_rate", Rate::of, Rate.NONE)),
-                false);
+                false,
+                range(fields));
+    }
+
+    private static QueueRange range(Fields fields) {
+        Optional<Instant> from = fields.optional("from_time", Fields::time, Optional.empty());
+        Optional<Instant> to = fields.optional("to_time", Fields::time, Optional.empty());
+        return fields.checked(() -> new QueueRange(from, to));
     }
 
     private static RouteEntry route(Node node) {

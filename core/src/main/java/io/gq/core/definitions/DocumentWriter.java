@@ -12,6 +12,7 @@ import io.gq.core.security.ResourceType;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,6 +127,8 @@ public final class DocumentWriter {
         fields.put("rate", policy.limits().rate().toString());
         fields.put("key_running_max", policy.limits().keyRunning());
         fields.put("key_rate", policy.limits().keyRate().toString());
+        fields.put("from_time", policy.range().from().map(Instant::toString).orElse(""));
+        fields.put("to_time", policy.range().to().map(Instant::toString).orElse(""));
         fields.put("paused", Boolean.TRUE.equals(queue.paused()));
         return fields;
     }

@@ -8,12 +8,16 @@ import io.gq.core.NearestName;
 import io.gq.core.security.KafkaCoded;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -145,6 +149,17 @@ final class Fields {
             throw rejected(text, Durations.EXPECTED);
         }
         return Durations.parse(text);
+    }
+
+    /** Requires a zone, so that a file means the same on every machine. Empty text stands for no time. */
+    static Optional<Instant> time(String text) {
+        try {
+            return text.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(OffsetDateTime.parse(text).toInstant());
+        } catch (DateTimeParseException e) {
+            throw rejected(text, "a time with its zone, such as 2026-01-31T12:00:00Z");
+        }
     }
 
     /** Accepts the spellings of the CLI and of Kafka, such as describe-configs and DESCRIBE_CONFIGS. */

@@ -9,7 +9,8 @@ import java.util.List;
 /** Plans the changes to queues. */
 record QueuePlanner(Comparison comparison, Draft draft) {
 
-    private static final List<String> FIXED = List.of("topic", "jobs", "by_key", "dead_letter_topic");
+    private static final List<String> FIXED =
+            List.of("topic", "jobs", "by_key", "dead_letter_topic", "from_time", "to_time");
 
     void plan() {
         for (QueueEntry queue : orNone(comparison.document().queues())) {

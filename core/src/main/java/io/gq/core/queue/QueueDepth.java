@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param acknowledged acknowledged since the queue was created
  * @param buried copied to the dead-letter topic since the queue was created
  * @param oldest the age of the oldest unacknowledged record, or zero
+ * @param finished whether the queue has an end, and has settled every record before it
  */
 public record QueueDepth(
         int partition,
@@ -25,4 +26,34 @@ public record QueueDepth(
         long cancelled,
         long acknowledged,
         long buried,
-        Duration oldest) {}
+        Duration oldest,
+        boolean finished) {
+
+    /** For a queue that has not finished. */
+    public QueueDepth(
+            int partition,
+            long ready,
+            long leased,
+            long waiting,
+            long delayed,
+            long dying,
+            long deadLetters,
+            long cancelled,
+            long acknowledged,
+            long buried,
+            Duration oldest) {
+        this(
+                partition,
+                ready,
+                leased,
+                waiting,
+                delayed,
+                dying,
+                deadLetters,
+                cancelled,
+                acknowledged,
+                buried,
+                oldest,
+                false);
+    }
+}

@@ -3,6 +3,7 @@ package io.gq.core.queue;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
+import io.gq.core.QueueRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
  * @param hold the age at which an unacknowledged record becomes a dead letter; zero for no limit
  * @param jobs whether the queue holds jobs
  * @param paused whether delivery is suspended
+ * @param range the history that a backfill queue delivers; fixed when the queue is created
  */
 public record QueuePolicy(
         Duration lease,
@@ -34,7 +36,8 @@ public record QueuePolicy(
         Duration hold,
         boolean jobs,
         QueueLimits limits,
-        boolean paused) {
+        boolean paused,
+        QueueRange range) {
 
     /** The longest backoff or delay. */
     public static final Duration DELAY_MAX = Duration.ofDays(365);
@@ -51,7 +54,8 @@ public record QueuePolicy(
             Duration.ZERO,
             false,
             QueueLimits.NONE,
-            false);
+            false,
+            QueueRange.NONE);
 
     private static final int ATTEMPTS_MAX = 1_000;
     private static final int RETRIES_MAX = 100;
@@ -83,6 +87,11 @@ public record QueuePolicy(
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,
                     "key_running_max and key_rate cannot be combined with by_key, which already delivers one record per key at a time.");
+        }
+        if (jobs && range.any()) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST,
+                    "A job queue cannot have a time range, because it must run every job. Replay its topic with an ordinary queue of another name.");
         }
         return this;
     }
@@ -139,6 +148,10 @@ public record QueuePolicy(
         return copy(draft -> draft.paused = newPaused);
     }
 
+    public QueuePolicy withRange(QueueRange newRange) {
+        return copy(draft -> draft.range = newRange);
+    }
+
     private QueuePolicy copy(Consumer<Draft> change) {
         Draft draft = new Draft();
         change.accept(draft);
@@ -154,7 +167,8 @@ public record QueuePolicy(
                 draft.hold,
                 draft.jobs,
                 draft.limits,
-                draft.paused);
+                draft.paused,
+                draft.range);
     }
 
     /** The components of a copy, which start with the values of the original. */
@@ -171,5 +185,6 @@ public record QueuePolicy(
         boolean jobs = jobs();
         QueueLimits limits = limits();
         boolean paused = paused();
+        QueueRange range = range();
     }
 }

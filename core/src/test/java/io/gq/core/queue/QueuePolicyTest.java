@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
+import io.gq.core.QueueRange;
 import io.gq.core.Rate;
 import java.time.Duration;
 import java.util.Collections;
@@ -43,7 +44,8 @@ class QueuePolicyTest {
                         HOUR,
                         false,
                         limits,
-                        true));
+                        true,
+                        QueueRange.NONE));
     }
 
     @Test

@@ -31,7 +31,7 @@ record PartitionJobs(PartitionTables tables) implements JobStates {
         tables.queues().forEach((id, queue) -> {
             Delivery row = queue.delivery(offset, Delivery.State.ALL);
             if (row == null) {
-                if (offset >= queue.head().next() && tables.ids().nextDelivered(id, offset) == offset) {
+                if (queue.inBacklog(offset) && tables.ids().nextDelivered(id, offset) == offset) {
                     states.add(Job.State.PENDING);
                 }
             } else if (Delivery.State.OPEN.contains(row.state())
@@ -49,7 +49,7 @@ record PartitionJobs(PartitionTables tables) implements JobStates {
     }
 
     @Override
-    public boolean redrive(QueueId queue, LetterId letter) {
-        return tables.queues().redrive(queue, letter);
+    public boolean redrive(QueueId queue, LetterId letter, long offset) {
+        return tables.queues().redrive(queue, letter, offset);
     }
 }

@@ -30,6 +30,7 @@ class JavaSnippetsTest {
             import io.gq.client.queue.*;
             import io.gq.client.schedule.*;
             import io.gq.client.transaction.*;
+            import io.gq.core.QueueRange;
             import io.gq.core.record.Compression;
             import java.nio.file.Path;
             import java.time.*;

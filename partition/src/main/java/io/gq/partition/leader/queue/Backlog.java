@@ -53,20 +53,21 @@ final class Backlog {
     Run peek(long max, int bytesMax) {
         while (max > 0 && draft.hasCapacity()) {
             long from = draft.view().head().next();
-            if (from >= draft.endOffset) {
+            long end = draft.view().head().backlogEnd(draft.endOffset);
+            if (from >= end) {
                 return null;
             }
             long delivered = Math.max(queue.machine().logStartOffset(), ids.nextDelivered(queue.id(), from));
             ByteBuffer batches = delivered > from ? null : read(from, Math.min(bytesMax, READ_BYTES));
             if (batches == null) {
-                draft.add(QueueStep.Enter.skip(from, Math.min(delivered, draft.endOffset)));
+                skip(from, delivered);
             } else if (!batches.hasRemaining()) {
                 return null;
             } else if (!BatchCache.hasRecords(BatchCache.header(batches))) {
-                draft.add(QueueStep.Enter.skip(from, BatchCache.header(batches).nextOffset()));
+                skip(from, BatchCache.header(batches).nextOffset());
             } else {
                 RecordBatch first = BatchCache.header(batches);
-                long limit = Math.min(from + Math.min(max, draft.endOffset - from), ids.nextSkipped(from + 1));
+                long limit = Math.min(from + Math.min(max, end - from), ids.nextSkipped(from + 1));
                 String failure = queue.verified().failure(first, draft);
                 if (failure != null) {
                     passUndecodable(from, first, failure);
@@ -75,11 +76,15 @@ final class Backlog {
                 } else if (draft.log.nextRecord(first, from) == from) {
                     return run(from, endOfRun(first, from, limit), batches, bytesMax);
                 } else {
-                    draft.add(QueueStep.Enter.skip(from, draft.log.nextRecord(first, from)));
+                    skip(from, draft.log.nextRecord(first, from));
                 }
             }
         }
         return null;
+    }
+
+    private void skip(long from, long to) {
+        draft.add(QueueStep.Enter.skip(from, Math.min(to, draft.view().head().backlogEnd(draft.endOffset))));
     }
 
     private ByteBuffer read(long from, int bytesMax) {
@@ -93,10 +98,11 @@ final class Backlog {
 
     /** An undecodable batch is one dead letter, at its last offset. Its header's count is not to be trusted, so it creates no other row. */
     private void passUndecodable(long from, RecordBatch batch, String failure) {
-        draft.add(
-                from < batch.lastOffset()
-                        ? QueueStep.Enter.skip(from, batch.lastOffset())
-                        : new QueueStep.GiveUp(OffsetRange.of(from), UNDECODABLE + failure));
+        if (from < batch.lastOffset()) {
+            skip(from, batch.lastOffset());
+        } else {
+            draft.add(new QueueStep.GiveUp(OffsetRange.of(from), UNDECODABLE + failure));
+        }
     }
 
     /**

@@ -36,14 +36,14 @@ public final class BatchLedger {
     }
 
     private CompletableFuture<Void> enterBelow(long end) {
-        if (read(
-                queue -> queue.head().next() >= end && queue.head().reindexing().isEmpty())) {
+        if (read(queue ->
+                !queue.head().hasBacklog(end) && queue.head().reindexing().isEmpty())) {
             return CompletableFuture.completedFuture(null);
         }
         QueueTask<Boolean> enter = draft -> {
             boolean advanced = !draft.queue.isRestructuring(draft.view())
                     && draft.layout.indexed()
-                    && (draft.view().head().next() >= end || new Backlog(draft).enter(true));
+                    && (!draft.view().head().hasBacklog(end) || new Backlog(draft).enter(true));
             if (advanced) {
                 draft.add(new QueueStep.Tick()); // another task of this entry may have entered the records
             }

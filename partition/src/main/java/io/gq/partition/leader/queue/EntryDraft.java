@@ -173,7 +173,7 @@ final class EntryDraft {
     /** Whether another worker might be leased something. */
     boolean hasRecords() {
         QueueHead head = view().head();
-        return permits > 0 && (head.next() < endOffset || head.topPriority() >= 0);
+        return permits > 0 && (head.hasBacklog(endOffset) || head.topPriority() >= 0);
     }
 
     QueueCommand command() {

@@ -111,9 +111,8 @@ public final class JobLookup {
                     }
                     boolean inWindow = !machine.upgraded()
                             || holder.timeMs() >= wallMs - machine.config().deduplicationMs();
-                    Job.State state = offset >= view.head().next()
-                            ? Job.State.PENDING
-                            : inWindow ? view.level2Outcome(offset) : null;
+                    Job.State state =
+                            view.inBacklog(offset) ? Job.State.PENDING : inWindow ? view.level2Outcome(offset) : null;
                     return state == null ? null : Found.withoutRow(offset, state);
                 })
                 .orElse(null);
@@ -125,7 +124,7 @@ public final class JobLookup {
             return found == null || isSkipped(offset) ? null : job(found, record, 0, payload);
         }
         Optional<DelayedRecords.Delayed> waiting = delayed.find(offset);
-        if (waiting.isPresent()) {
+        if (waiting.isPresent() && deliversDelayed()) {
             return scheduled(waiting.get(), payload);
         }
         return found == null ? null : cancelledAtLevel2(offset, payload);
@@ -176,14 +175,15 @@ public final class JobLookup {
 
     private List<Job> listByState(Job.@Nullable State state, long fromOffset, long toOffset, int max) {
         long backlog = queue.read(view -> view.head().next()).orElse(Long.MAX_VALUE);
+        long backlogEnd = queue.read(view -> view.head().backlogEnd(toOffset)).orElse(toOffset);
         NavigableMap<Long, Job> jobs = new TreeMap<>();
-        if (state == null || state == Job.State.SCHEDULED) {
+        if ((state == null || state == Job.State.SCHEDULED) && deliversDelayed()) {
             listDelayed(fromOffset, toOffset, max).forEach(job -> jobs.put(job.offset(), job));
         }
         listRows(state, fromOffset, toOffset, max).forEach(job -> jobs.put(job.offset(), job));
         if ((state == null || state == Job.State.PENDING)
                 && jobs.headMap(backlog).size() < max) {
-            listBacklog(Math.max(fromOffset, backlog), toOffset, max)
+            listBacklog(Math.max(fromOffset, backlog), backlogEnd, max)
                     .forEach(job -> jobs.putIfAbsent(job.offset(), job));
         }
         return jobs.values().stream().limit(max).toList();
@@ -273,6 +273,11 @@ public final class JobLookup {
             }
         }
         return jobs;
+    }
+
+    /** A delayed record is appended when it is due, which is beyond the end of a queue that has one. */
+    private boolean deliversDelayed() {
+        return queue.policy().range().to().isEmpty();
     }
 
     private boolean isSkipped(long offset) {

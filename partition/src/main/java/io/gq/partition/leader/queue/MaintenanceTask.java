@@ -72,7 +72,7 @@ record MaintenanceTask(LeaseExpiry expiry, boolean ages) implements QueueTask<Bo
     private static boolean isBehind(QueueView queue, EntryDraft draft) {
         return queue.nextDueMs() <= draft.nowMs
                 || LeaseExpiry.isDue(queue, draft.nowMs)
-                || (draft.layout.indexed() && queue.head().next() < draft.endOffset);
+                || (draft.layout.indexed() && queue.head().hasBacklog(draft.endOffset));
     }
 
     private static boolean sweep(EntryDraft draft) {

@@ -52,16 +52,20 @@ final class Purge {
         if (!rows.isEmpty()) {
             return counted(new QueueStep.Purge(new OffsetRange(rows.firstKey(), rows.lastKey() + 1)), 0, draft);
         }
-        if (next >= end) {
+        long to = draft.view().head().backlogEnd(end);
+        if (next >= to) {
             return result -> true;
         }
-        if (draft.layout.indexed()) {
+        // A backfill runs no jobs of its own, and its backlog may be far too long to read.
+        if (draft.layout.indexed() && !draft.queue.policy().range().any()) {
+            var unusedBatches =
+                    draft.log.from(next, 1); // waits for a load, instead of proposing empty entries meanwhile
             draft.add(new QueueStep.Tick());
             var unused = new Backlog(draft).enter(true); // a job needs its row to be reported as cancelled
             return result -> false;
         }
-        long skipped = end - next - draft.queue.backlog().records(next, end);
-        return counted(QueueStep.Enter.skip(next, end), skipped, draft);
+        long skipped = to - next - draft.queue.backlog().records(next, to);
+        return counted(QueueStep.Enter.skip(next, to), skipped, draft);
     }
 
     private Function<QueueResult, Boolean> counted(QueueStep.Ranged step, long withoutRecord, EntryDraft draft) {

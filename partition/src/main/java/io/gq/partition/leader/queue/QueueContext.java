@@ -58,7 +58,7 @@ record QueueContext(
     }
 
     boolean hasBacklog(QueueView queue, boolean demanded) {
-        return queue.head().next() < endOffset() && backlogCapacity(queue, demanded) > 0;
+        return queue.head().hasBacklog(endOffset()) && backlogCapacity(queue, demanded) > 0;
     }
 
     /** Whether the tables do not match the policy yet. Nothing is leased meanwhile, so that a new order or limit holds from the start. */

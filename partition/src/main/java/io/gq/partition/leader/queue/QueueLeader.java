@@ -179,8 +179,23 @@ public final class QueueLeader {
 
     /** See {@link QueueStep.Open}. */
     public CompletableFuture<Void> open(long start, long metadataVersion) {
+        return open(new QueueStep.Open(start, metadataVersion));
+    }
+
+    /**
+     * Opens the queue over its policy's range. The offsets are logged, so later leaders do not resolve the times again.
+     *
+     * @param added whether the partition was added after the queue was created
+     */
+    public CompletableFuture<Void> openRange(boolean added, long metadataVersion) {
+        return NotLocalException.retrying(
+                        () -> RangeOpening.step(machine, policy.range(), added, metadataVersion), outside.reads())
+                .thenCompose(this::open);
+    }
+
+    private CompletableFuture<Void> open(QueueStep step) {
         return pipeline.submit(draft -> {
-            draft.add(new QueueStep.Open(start, metadataVersion));
+            draft.add(step);
             if (draft.queue.level3()) {
                 draft.add(new QueueStep.Configure(draft.layout));
             }
@@ -383,23 +398,27 @@ public final class QueueLeader {
                             ? backlogSize.withAborted(head.next(), machine.appliedOffset())
                             : backlogSize.records(
                                     head.next(),
-                                    Math.min(
+                                    head.backlogEnd(Math.min(
                                             machine.appliedOffset(),
-                                            machine.transactions().firstOpenOffset()));
+                                            machine.transactions().firstOpenOffset())));
                     long dying = head.count(Delivery.State.DEAD);
                     long letterCount = machine.upgraded() && !head.adopting() ? head.letters() : head.buried();
                     return new QueueDepth(
                             partition,
-                            head.count(Delivery.State.READY) + backlog,
+                            head.count(Delivery.State.READY) + backlog + head.redriven(),
                             queue.leasedRecords(),
                             head.count(Delivery.State.WAITING),
-                            machine.delays().records() - machine.delays().schedules(),
+                            head.hasEnd()
+                                    ? 0
+                                    : machine.delays().records()
+                                            - machine.delays().schedules(),
                             dying,
                             dying + letterCount,
                             cancelled,
                             head.acknowledged(),
                             head.buried(),
-                            age);
+                            queue.isFinished() ? Duration.ZERO : age,
+                            queue.isFinished());
                 })
                 .orElse(new QueueDepth(partition, 0, 0, 0, 0, 0, 0, 0, 0, 0, Duration.ZERO));
     }
@@ -424,9 +443,14 @@ public final class QueueLeader {
     /** Updates the age that {@link #depth} reports, and its count of offsets without a record. May read the disk. */
     public void refreshOldest() {
         try {
-            machine.queues().read(id, queue -> queue.head().next()).ifPresent(backlogSize::scan);
+            machine.queues()
+                    .read(id, queue -> queue.isFinished() ? null : queue.head().next())
+                    .ifPresent(backlogSize::scan);
             long offset = machine.queues()
-                    .read(id, queue -> machine.contents().nextDelivered(id, queue.firstUnsettled()))
+                    .read(id, queue -> {
+                        long first = machine.contents().nextDelivered(id, queue.firstUnsettled());
+                        return first < queue.head().backlogEnd(Long.MAX_VALUE) ? first : null;
+                    })
                     .orElse(Long.MAX_VALUE);
             Oldest known = oldest;
             if (known == null || known.offset() != offset) {
@@ -487,7 +511,11 @@ public final class QueueLeader {
         return context.read(queue -> {
                     QueueHead head = queue.head();
                     long ready = !context.policy().paused() && hasWork(context, queue, logTimeMs())
-                            ? Math.max(1, head.count(Delivery.State.READY) + context.endOffset() - head.next())
+                            ? Math.max(
+                                    1,
+                                    head.count(Delivery.State.READY)
+                                            + head.redriven()
+                                            + Math.max(0, head.backlogEnd(context.endOffset()) - head.next()))
                             : 0;
                     shared.observe(new SharedThrottle.Load(
                             queue.leasedRecords(), ready, Math.max(0, head.topPriority()), !listeners.isEmpty()));

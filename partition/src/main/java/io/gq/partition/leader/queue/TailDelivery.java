@@ -63,7 +63,8 @@ final class TailDelivery implements AppendCompanion {
     }
 
     private static boolean isCaughtUp(QueueContext context, QueueView queue, long recentFrom, long nowMs) {
-        return queue.head().next() >= recentFrom
+        return !queue.head().hasEnd()
+                && queue.head().next() >= recentFrom
                 && queue.head().topPriority() < 0
                 && queue.nextDueMs() > nowMs
                 && !context.isRestructuring(queue);

@@ -77,7 +77,7 @@ public final class IdTable implements FeatureTable, KnownIds {
         for (IdChanges.Skipped range : changes.skipped()) {
             IdChanges.Redrive redrive = range.redrive();
             QueueId owner = null;
-            if (redrive != null && jobs.redrive(redrive.queue(), redrive.letter())) {
+            if (redrive != null && jobs.redrive(redrive.queue(), redrive.letter(), baseOffset + range.from())) {
                 owner = redrive.queue();
                 if (redrive.job() != null) {
                     windowed.add(put(redrive.job(), baseOffset + range.from(), entryMs));

@@ -18,6 +18,6 @@ public interface JobStates {
     /** Forgets the outcome of a job that a new record has replaced. */
     void superseded(long offset);
 
-    /** Removes a dead letter from its queue; returns false if it is no longer dead. */
-    boolean redrive(QueueId queue, LetterId letter);
+    /** Removes a dead letter from its queue, which then delivers the record at the offset; returns false if it is no longer dead. */
+    boolean redrive(QueueId queue, LetterId letter, long offset);
 }

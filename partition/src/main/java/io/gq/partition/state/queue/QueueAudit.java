@@ -35,6 +35,7 @@ public final class QueueAudit {
     private QueueKeys keys = new QueueKeys(0);
     private long leased;
     private long leasedTo;
+    private long redrivenTo;
 
     public QueueAudit(RowAudit audit) {
         this.audit = audit;
@@ -83,6 +84,11 @@ public final class QueueAudit {
                 key.letter();
                 balance("dead letters", -1);
             }
+            case 'e' -> {
+                key.raw(Long.BYTES);
+                audit.requireSizes(row, PREFIX_BYTES + Long.BYTES, Long.BYTES);
+                redriven(BacklogRanges.decode(row));
+            }
             case 'g' -> BatchCounters.check(key.text(), row.value());
             case 'u' -> DetachedLetter.decode(key.letter(), row.value());
             default -> {
@@ -98,6 +104,7 @@ public final class QueueAudit {
             keys = new QueueKeys(queue);
             leased = 0;
             leasedTo = 0;
+            redrivenTo = 0;
         }
     }
 
@@ -107,6 +114,11 @@ public final class QueueAudit {
         audit.require(heads.put(number, head) == null, "a queue number that no other queue has");
         audit.require(heads.size() <= QUEUES_MAX, "at most " + QUEUES_MAX + " queues");
         audit.requireOffsets(0, head.next);
+        if (head.hasEnd()) {
+            audit.requireOffsets(0, head.end);
+        }
+        audit.require(head.redriven == 0 || head.next < head.end, "a backlog before the redriven records");
+        balance("redriven records", head.redriven);
         head.reindexing().ifPresent(offsets -> audit.requireOffsets(offsets.from(), offsets.to()));
         audit.require(head.layout.keys().running() >= 0 && head.layout.keys().everyUs() >= 0, "limits >= 0");
         State.ALL.forEach(state -> balance(state + " records", head.count(state)));
@@ -161,6 +173,14 @@ public final class QueueAudit {
                     .forEach(offset -> requireDelivery(offset, List.of(State.LEASED), any -> true));
             balance("leased records", lease.size());
         }
+    }
+
+    private void redriven(OffsetRange range) {
+        audit.requireOffsets(range.from(), range.to());
+        audit.require(range.from() > redrivenTo && range.size() > 0, "a range that touches no other");
+        redrivenTo = range.to();
+        audit.requireOfTable(rows -> range.from() > head().end, "a range beyond the queue's end");
+        balance("redriven records", -range.size());
     }
 
     /** Reads the rest of a key as a slot. */

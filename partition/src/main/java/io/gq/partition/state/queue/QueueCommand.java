@@ -44,6 +44,10 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
             case TICK, FINISH_ADOPTION -> out;
             case SALT -> out.i32(((QueueStep.Salt) step).bits());
             case OPEN -> out.i64(((QueueStep.Open) step).start()).i64(((QueueStep.Open) step).metadataVersion());
+            case OPEN_RANGE -> {
+                var open = (QueueStep.OpenRange) step;
+                yield out.i64(open.start()).i64(open.end()).i64(open.metadataVersion());
+            }
             case DROP -> out.i64(((QueueStep.Drop) step).metadataVersion());
             case CONFIGURE -> ((QueueStep.Configure) step).layout().encode(out);
             case ENTER -> range(step, out).list(((QueueStep.Enter) step).marks(), Mark::encode);
@@ -121,6 +125,7 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
     private static QueueStep step(Decoder in) {
         return switch (in.constant(KINDS)) {
             case OPEN -> new QueueStep.Open(in.i64(), in.i64());
+            case OPEN_RANGE -> new QueueStep.OpenRange(in.i64(), in.i64(), in.i64());
             case DROP -> new QueueStep.Drop(in.i64());
             case TICK -> new QueueStep.Tick();
             case CONFIGURE -> new QueueStep.Configure(QueueLayout.decode(in));

@@ -61,7 +61,7 @@ public final class QueueEntry {
         rejected.clear();
         acceptedTo = offsets == null ? 0 : offsets.from();
         switch (step.kind()) {
-            case OPEN, DROP, TICK, SALT -> {}
+            case OPEN, OPEN_RANGE, DROP, TICK, SALT -> {}
             case CONFIGURE -> configure(((QueueStep.Configure) step).layout());
             case ENTER -> enter((QueueStep.Enter) step);
             case REINDEX -> reindex((QueueStep.Reindex) step);
@@ -155,7 +155,7 @@ public final class QueueEntry {
             takeBacklog(step.offsets(), part -> {});
             return;
         }
-        if (step.offsets().from() == head.next && step.offsets().to() <= highWatermark) {
+        if (step.offsets().from() == head.next && step.offsets().to() <= head.backlogEnd(highWatermark)) {
             markCancelled(step);
         }
         takeBacklog(step.offsets(), part -> {
@@ -181,7 +181,7 @@ public final class QueueEntry {
 
     /** If the backlog starts with the range, removes it and visits the parts that were not cancelled. */
     private void takeBacklog(OffsetRange offsets, Consumer<OffsetRange> visitor) {
-        if (offsets.from() != head.next || offsets.to() > highWatermark) {
+        if (offsets.from() != head.next || offsets.to() > head.backlogEnd(highWatermark)) {
             return;
         }
         long from = offsets.from();
@@ -349,7 +349,7 @@ public final class QueueEntry {
     }
 
     private boolean isCancellableBacklog(long offset) {
-        return offset >= head.next
+        return queue.inBacklog(offset)
                 && offset < highWatermark
                 && deliveries.get(offset, State.CANCELLED) == null
                 && (queue.window == null || !queue.window.isFull());

@@ -9,6 +9,8 @@ import java.util.Optional;
 /** A queue's cursors and counters. Only this package changes them. Stored as one row, in the order of the fields. */
 public final class QueueHead {
 
+    static final long NO_END = Long.MAX_VALUE;
+
     final int number;
     final long metadataVersion;
     long next;
@@ -27,6 +29,10 @@ public final class QueueHead {
     final long[] byState = new long[Delivery.State.ALL.size()];
     final long[] readyByPriority = new long[BrokerHeaders.PRIORITY_MAX + 1];
 
+    // Stored only if the queue has an end; see BacklogRanges.
+    long end = NO_END;
+    long redriven;
+
     QueueHead(int number, long metadataVersion) {
         this.number = number;
         this.metadataVersion = metadataVersion;
@@ -40,6 +46,26 @@ public final class QueueHead {
     /** The start of the backlog: the first offset that was neither entered nor leased. */
     public long next() {
         return next;
+    }
+
+    /** Whether the queue ignores what producers append. */
+    public boolean hasEnd() {
+        return end != NO_END;
+    }
+
+    /** Where the backlog ends in a log that ends at {@code logEnd}, apart from the {@link #redriven} records. */
+    public long backlogEnd(long logEnd) {
+        return Math.min(end, logEnd);
+    }
+
+    /** Whether the queue has yet to reach some offset below {@code logEnd}. */
+    public boolean hasBacklog(long logEnd) {
+        return next < backlogEnd(logEnd);
+    }
+
+    /** The number of redriven records that follow the {@link #backlogEnd}. */
+    public long redriven() {
+        return redriven;
     }
 
     /** The log time of the queue's last entry. */
@@ -102,6 +128,9 @@ public final class QueueHead {
         layout.encode(out.flag(adopting));
         Arrays.stream(byState).forEach(out::i64);
         Arrays.stream(readyByPriority).forEach(out::i64);
+        if (hasEnd()) {
+            out.i64(end).i64(redriven);
+        }
         return out.toArray();
     }
 
@@ -123,6 +152,10 @@ public final class QueueHead {
         head.layout = QueueLayout.decode(in);
         Arrays.setAll(head.byState, i -> in.i64());
         Arrays.setAll(head.readyByPriority, i -> in.i64());
+        if (in.hasRemaining()) {
+            head.end = in.i64();
+            head.redriven = in.i64();
+        }
         return head;
     }
 }

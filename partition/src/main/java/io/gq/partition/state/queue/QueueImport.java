@@ -18,6 +18,11 @@ public final class QueueImport {
         this.queue = queue;
     }
 
+    QueueImport endingAt(long end) {
+        queue.head.end = end;
+        return this;
+    }
+
     public void counters(long acknowledged, long buried) {
         queue.head.acknowledged = acknowledged;
         queue.head.buried = buried;

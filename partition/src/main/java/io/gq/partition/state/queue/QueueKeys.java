@@ -26,6 +26,7 @@ import java.util.Arrays;
  *     b letter                         a dead letter: the offset of its record
  *     u letter                         {@link DetachedLetter}
  *     g batch text                     {@link BatchCounters}
+ *     e to i64                         redriven records beyond the queue's end: from i64; see {@link BacklogRanges}
  * </pre>
  */
 final class QueueKeys {
@@ -49,6 +50,7 @@ final class QueueKeys {
     final byte[] letters;
     final byte[] detached;
     final byte[] batches;
+    final byte[] redriven;
 
     QueueKeys(int number) {
         all = RowPrefix.QUEUE_ROWS.encoder().i32(number).toArray();
@@ -65,6 +67,7 @@ final class QueueKeys {
         letters = table('b');
         detached = table('u');
         batches = table('g');
+        redriven = table('e');
     }
 
     private byte[] table(char letter) {

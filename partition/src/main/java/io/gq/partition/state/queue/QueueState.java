@@ -27,6 +27,7 @@ final class QueueState implements QueueView {
     final DeliveryRows deliveries;
     final Transitions transitions;
     final Outcomes outcomes;
+    final BacklogRanges backlog;
 
     /** Null at feature level 3. */
     final @Nullable ResultWindow window;
@@ -54,6 +55,7 @@ final class QueueState implements QueueView {
                 new KeyLanes(rows, keys, head, ready),
                 new BatchCounters(rows, keys));
         outcomes = new Outcomes(transitions, window);
+        backlog = new BacklogRanges(rows, keys, head);
     }
 
     static QueueState load(QueueId id, Rows rows, QueueHead head, @Nullable ResultWindow window) {
@@ -72,7 +74,7 @@ final class QueueState implements QueueView {
     }
 
     void advanceBacklog(long next) {
-        head.next = next;
+        backlog.advance(next);
         outcomes.evict(0);
     }
 
@@ -80,7 +82,7 @@ final class QueueState implements QueueView {
     void trimmed(long logStart) {
         var unused = leases.take(0, logStart, lease -> true);
         deliveries.forEach(State.OPEN, 0, logStart, (offset, delivery) -> transitions.move(offset, delivery, null));
-        head.next = Math.max(head.next, logStart);
+        backlog.advance(Math.max(head.next, logStart));
         outcomes.evict(logStart);
     }
 
@@ -191,6 +193,18 @@ final class QueueState implements QueueView {
         NavigableMap<Long, Delivery> first =
                 deliveries.scan(List.of(State.READY, State.WAITING, State.DEAD), 0, bound, 1);
         return first.isEmpty() ? bound : first.firstKey();
+    }
+
+    @Override
+    public boolean inBacklog(long offset) {
+        return backlog.contains(offset);
+    }
+
+    @Override
+    public boolean isFinished() {
+        return head.next >= head.end
+                && leases.records() == 0
+                && State.OPEN.stream().allMatch(state -> head.count(state) == 0);
     }
 
     @Override

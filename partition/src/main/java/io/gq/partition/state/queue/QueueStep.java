@@ -42,7 +42,8 @@ public sealed interface QueueStep {
         DETACH_LETTER,
         ATTACH_LETTER,
         FORGET_LETTER,
-        FORGET_BATCH
+        FORGET_BATCH,
+        OPEN_RANGE
     }
 
     Kind kind();
@@ -57,6 +58,14 @@ public sealed interface QueueStep {
         @Override
         public Kind kind() {
             return Kind.OPEN;
+        }
+    }
+
+    /** Like {@link Open}, for a queue that delivers nothing from {@code end} on, apart from its redriven letters. Feature level 4. */
+    record OpenRange(long start, long end, long metadataVersion) implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.OPEN_RANGE;
         }
     }
 

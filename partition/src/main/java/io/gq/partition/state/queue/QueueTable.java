@@ -108,6 +108,13 @@ public final class QueueTable implements FeatureTable {
                                     open.metadataVersion())
                             .finish();
                 }
+            } else if (step instanceof QueueStep.OpenRange open) {
+                if (queue == null) {
+                    long start = Math.max(startMin, Math.min(open.start(), highWatermark));
+                    create(id, start, command.timeMs(), open.metadataVersion())
+                            .endingAt(Math.max(start, Math.min(open.end(), highWatermark)))
+                            .finish();
+                }
             } else if (step instanceof QueueStep.Drop drop) {
                 if (queue != null && drop.metadataVersion() > queue.head.metadataVersion) {
                     queues.remove(id);
@@ -147,7 +154,7 @@ public final class QueueTable implements FeatureTable {
     /** Records that a job was cancelled before its delay ended. Needs feature level 3. */
     public void delayedCancelled(long offset, Mark mark, long entryMs) {
         changeAll(queue -> {
-            if (mark.isJob() && queue.delivery(offset, State.ALL) == null) {
+            if (mark.isJob() && !queue.head.hasEnd() && queue.delivery(offset, State.ALL) == null) {
                 queue.outcomes.end(
                         offset,
                         null,
@@ -172,8 +179,8 @@ public final class QueueTable implements FeatureTable {
         });
     }
 
-    /** Removes a dead letter whose record has been appended again; returns false if it was not dead. */
-    public boolean redrive(QueueId id, LetterId letter) {
+    /** Removes a dead letter whose record has been appended again at {@code newOffset}; returns false if it was not dead. */
+    public boolean redrive(QueueId id, LetterId letter, long newOffset) {
         QueueState queue = queues.get(id);
         if (queue == null
                 || !queue.outcomes.resolve(letter, (offset, job) -> {
@@ -182,6 +189,7 @@ public final class QueueTable implements FeatureTable {
                 })) {
             return false;
         }
+        queue.backlog.addRedriven(newOffset);
         queue.save();
         return true;
     }
@@ -201,11 +209,12 @@ public final class QueueTable implements FeatureTable {
         }
     }
 
-    /** The first offset that some queue has not settled; empty without queues. */
+    /** The first offset that some queue has not settled; empty if there is no unfinished queue. */
     @Override
     public OptionalLong firstHeldOffset() {
         synchronized (partitionRows) {
             return queues.values().stream()
+                    .filter(queue -> !queue.isFinished())
                     .mapToLong(QueueState::firstUnsettled)
                     .min();
         }
@@ -215,6 +224,7 @@ public final class QueueTable implements FeatureTable {
     public long firstHeldFrom(long offset) {
         synchronized (partitionRows) {
             return queues.values().stream()
+                    .filter(queue -> !queue.isFinished())
                     .mapToLong(QueueState::firstUnsettled)
                     .filter(first -> first >= offset)
                     .reduce(Long.MAX_VALUE, Math::min);

@@ -80,8 +80,14 @@ public interface QueueView {
 
     Route.@Nullable Head first(Route route);
 
-    /** The first offset that retention must keep. */
+    /** The first offset that retention must keep, unless the queue {@link #isFinished is finished}. */
     long firstUnsettled();
+
+    /** Whether the queue has yet to reach the offset, and will. */
+    boolean inBacklog(long offset);
+
+    /** Whether the queue has an end, and has settled every record before it. A redrive gives it work again. */
+    boolean isFinished();
 
     /** The log time at which the next backoff ends or a key's rate allows more; {@code Long.MAX_VALUE} if nothing waits. */
     long nextDueMs();

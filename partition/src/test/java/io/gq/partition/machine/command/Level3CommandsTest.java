@@ -91,6 +91,8 @@ class Level3CommandsTest {
                 new Golden(new QueueStep.AttachLetter(LETTER, LETTER), "18" + LETTER_HEX + LETTER_HEX);
             case FORGET_LETTER -> new Golden(new QueueStep.ForgetLetter(LETTER), "19" + LETTER_HEX);
             case FORGET_BATCH -> new Golden(new QueueStep.ForgetBatch("b", 2), "1a 0001 62 0000000000000002");
+            case OPEN_RANGE ->
+                new Golden(new QueueStep.OpenRange(1, 2, 3), "1b 0000000000000001 0000000000000002 0000000000000003");
             case SALT -> new Golden(new QueueStep.Salt(1), "16 00000001");
         };
     }

@@ -55,21 +55,39 @@ export const createQueue = (initialKind) =>
         when: ['kind', ''],
         half: true,
       },
+      from: {
+        label: 'Backfill from',
+        type: 'datetime-local',
+        help: 'Local time. Replays the records of an existing topic.',
+        when: ['kind', ''],
+        half: true,
+      },
+      to: {
+        label: 'Backfill to',
+        type: 'datetime-local',
+        help: 'If empty, the queue continues with new records.',
+        when: ['kind', ''],
+        half: true,
+      },
     },
-    command: ({ name, kind, start, partitions, jobPartitions, ...rest }) =>
+    command: ({ name, kind, start, from, to, partitions, jobPartitions, ...rest }) =>
       cli('gq-admin create-queue', [name || 'NAME'], {
         jobs: !!kind,
-        'from-beginning': !!start,
+        'from-beginning': !!start && !from,
+        'from-time': from && new Date(from).toJSON(),
+        'to-time': to && new Date(to).toJSON(),
         partitions: partitions || jobPartitions,
         ...rest,
       }),
-    async run({ name, kind, partitions, jobPartitions, order, topic, start }) {
+    async run({ name, kind, partitions, jobPartitions, order, topic, start, from, to }) {
       const body = {
         jobs: !!kind,
         topic: topic || undefined,
         partitions: optional(partitions || jobPartitions, Number),
         by_key: !!order,
         from_beginning: !!start,
+        from_time_ms: optional(from, Date.parse),
+        to_time_ms: optional(to, Date.parse),
       };
       const created = await api('put', '/queues/{queue}', { queue: name }, body);
       navigate([kind || 'queues', name]);

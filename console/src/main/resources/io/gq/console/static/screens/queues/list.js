@@ -11,8 +11,9 @@ import { isUnfinished, JOB_STATES } from '../jobs/states.js';
 import { createQueue } from './actions.js';
 
 /** @param {Api['Queue']} queue */
-export function queueBadge({ settings, unavailable_partitions: missing }) {
+export function queueBadge({ settings, finished, unavailable_partitions: missing }) {
   if (missing.length) return badge(`${plural(missing.length, 'partition')} unavailable`, 'bad');
+  if (finished) return badge('Finished');
   return settings.paused ? badge('Paused', 'warn') : badge('Active', 'good');
 }
 

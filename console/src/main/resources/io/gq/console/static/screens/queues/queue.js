@@ -1,5 +1,5 @@
 import { cli } from '../../lib/cli.js';
-import { count, duration, NONE, relative } from '../../lib/format.js';
+import { count, dateTime, duration, NONE, relative } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { href, route } from '../../lib/router.js';
 import { actionButton } from '../../ui/action.js';
@@ -70,6 +70,20 @@ function queueSettings(queue) {
 }
 
 /** @param {Api['Queue']} queue */
+function backfill({ from_time_ms: from, to_time_ms: to, finished, depth }) {
+  if (from == null && to == null) return null;
+  const settled = depth.acknowledged + depth.dead;
+  const total = settled + depth.ready + depth.leased + depth.retrying;
+  const content = facts({
+    From: from == null ? 'The beginning' : dateTime(from),
+    To: to == null ? 'No end' : dateTime(to),
+    Progress: finished ? 'Finished' : `${Math.floor((100 * settled) / Math.max(1, total))}%`,
+    Acknowledged: `${count(depth.acknowledged)} of ${count(total)}`,
+  });
+  return panel('Backfill', content);
+}
+
+/** @param {Api['Queue']} queue */
 function queueStats(queue) {
   const scheduled = `${count(queue.depth.delayed)} delayed, ${count(queue.depth.retrying)} in backoff`;
   const numbers = QUEUE_COLUMNS.filter(([, , kind]) => kind === 'number');
@@ -94,6 +108,7 @@ export function queueScreen(name) {
     loaded(resource, (queue) => [
       incomplete('partitions', queue.unavailable_partitions),
       queueStats(queue),
+      backfill(queue),
       Flow({ kind: 'queue', name, folded: route.value.query.tab === 'dead' }),
       tabs('tab', [
         ['', 'Workers and settings'],
