@@ -272,7 +272,12 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         return new TierLeader(LeaderContext.untimed(machine, group), term, outside, deliveries::relocateBelow, wake);
     }
 
-    /** On the leader, why the partition uploads or deletes nothing; otherwise empty. */
+    /** Whether the topic is tiered now. One that no longer is may still have objects. */
+public boolean uploads() {
+return machine.config().localRetention() != null;
+}
+
+/** On the leader, why the partition uploads or deletes nothing; otherwise empty. */
     public String tieringFailure() {
         return tieringFailure;
     }

@@ -92,14 +92,13 @@ final class LoadValidation {
                 throw new BrokerException(
                         ErrorCode.INVALID_REQUEST, "Topic '" + topic.getName() + "' is listed more than once.");
             }
-            TopicImage assumed = assumed(topic);
-            next.topic(assumed);
+            next.topic(assumed(topic));
             topic.getRoutesList().forEach(route -> next.route(RouteWire.fromRecord(route)));
             for (Accepted.Partition partition : topic.getPartitionsList()) {
                 image.security()
                         .tenantOf(topic.getName())
                         .ifPresent(tenant -> added.byTenant().merge(tenant.name(), partition.getBytes(), Long::sum));
-                if (!isTiered(assumed)) {
+                if (!topic.getTiered()) {
                     replicas(partition).forEach(node -> added.byBroker().merge(node, partition.getBytes(), Long::sum));
                 }
             }

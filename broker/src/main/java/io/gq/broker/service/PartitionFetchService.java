@@ -1,5 +1,7 @@
 package io.gq.broker.service;
 
+import io.gq.partition.machine.TierStatus;
+import io.gq.core.service.FetchService.At;
 import io.gq.broker.host.CatchUp;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.wire.ErrorMapping;
@@ -195,10 +197,18 @@ public final class PartitionFetchService implements FetchService {
         if (at instanceof At.Earliest) {
             return new Listed(replica.view().logStartOffset(), -1, leadership.term(), null);
         }
-        long end = isolation == Isolation.READ_COMMITTED
-                ? replica.view().lastStableOffset()
-                : replica.view().highWatermark();
-        if (at instanceof At.Latest) {
+        if (at instanceof At.EarliestLocal) {
+return new Listed(replica.view().localStartOffset(), -1, leadership.term(), null);
+}
+if (at instanceof At.LatestTiered) {
+TierStatus tiers = replica.view().tierStatus();
+return new Listed(tiers.remoteBytes() > 0 ? tiers.uploadedEndOffset() - 1 : -1, -1, leadership.term(), null);
+}
+if (at instanceof At.EarliestPendingUpload) {
+return new Listed(replica.uploads() ? replica.view().tierStatus().uploadedEndOffset() : -1, -1, leadership.term(), null);
+}
+long end = isolation == Isolation.READ_COMMITTED ? replica.view().lastStableOffset() : replica.view().highWatermark();
+if (at instanceof At.Latest) {
             return new Listed(end, -1, leadership.term(), null);
         }
         if (at instanceof At.TermEnd wanted) {

@@ -1,5 +1,6 @@
 package io.gq.cli.mirror;
 
+import io.gq.core.service.TieringSettings;
 import io.gq.client.admin.TopicDescription;
 import io.gq.core.record.RecordBatch;
 import java.util.ArrayList;
@@ -66,9 +67,14 @@ record CopySettings(Map<String, String> source, Overrides overrides) {
     /** Returns a sentence for each setting in which the copy differs from the source. */
     List<String> differences(TopicDescription copy) {
         List<String> differences = new ArrayList<>();
-        new TreeMap<>(source).forEach((key, original) -> {
-            String actual = copy.config().getOrDefault(key, original);
-            if (actual.equals(original)) {
+        boolean untiered = TieringSettings.isTiered(source) && !TieringSettings.isTiered(copy.config());
+if (untiered) {
+differences.add("The source is tiered and the copy is not, so the brokers' disks must hold all of its records."
++ (overrides.config().containsKey(TieringSettings.TIERED) ? "" : " Tiering needs tiering.location on the brokers."));
+}
+new TreeMap<>(source).forEach((key, original) -> {
+String actual = copy.config().getOrDefault(key, original);
+if (actual.equals(original) || (untiered && TieringSettings.ALL.contains(key))) {
                 return;
             }
             boolean overridden = overrides.config().containsKey(key);

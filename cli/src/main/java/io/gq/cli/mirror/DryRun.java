@@ -1,5 +1,7 @@
 package io.gq.cli.mirror;
 
+import java.util.Deque;
+import java.util.ArrayDeque;
 import io.gq.client.GqException;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.group.GroupSummary;
@@ -94,19 +96,21 @@ final class DryRun {
 
     /** Validates the topics together, because each may fit a limit that their sum exceeds. */
     private Map<String, ValidatedLoad> validate(List<TopicPlan> pending) {
-        List<SettingsChange> changes = pending.stream()
-                .map(plan -> targets.change(plan.sourceTopic(), plan.target()))
-                .collect(Collectors.toCollection(ArrayList::new));
-        List<ValidatedLoad> results = validate(pending, changes);
-        boolean again = false;
-        for (int i = 0; i < changes.size(); i++) {
-            GqException error = results.get(i).error();
-            if (error != null && changes.get(i).mayExceedBatchLimit(error)) {
-                changes.set(i, changes.get(i).withBrokersBatchLimit());
-                again = true;
-            }
-        }
-        results = again ? validate(pending, changes) : results;
+        List<Deque<SettingsChange>> attempts = pending.stream()
+.<Deque<SettingsChange>>map(plan -> new ArrayDeque<>(targets.change(plan.sourceTopic(), plan.target()).attempts())).toList();
+List<ValidatedLoad> results;
+boolean again;
+do {
+results = validate(pending, attempts.stream().map(Deque::getFirst).toList());
+again = false;
+for (int i = 0; i < pending.size(); i++) {
+GqException error = results.get(i).error();
+if (error != null && error.code() == ErrorCode.INVALID_CONFIG && attempts.get(i).size() > 1) {
+attempts.get(i).removeFirst();
+again = true;
+}
+}
+} while (again);
         Map<String, ValidatedLoad> byName = new LinkedHashMap<>();
         for (int i = 0; i < pending.size(); i++) {
             byName.put(pending.get(i).name(), results.get(i));

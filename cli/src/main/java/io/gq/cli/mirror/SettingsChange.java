@@ -1,5 +1,7 @@
 package io.gq.cli.mirror;
 
+import io.gq.core.service.TieringSettings;
+import java.util.Iterator;
 import io.gq.client.GqException;
 import io.gq.client.admin.NewTopic;
 import io.gq.core.ErrorCode;
@@ -20,14 +22,32 @@ record SettingsChange(NewTopic topic, List<String> unset, CopySettings settings)
         return topic.config().isEmpty() && unset.isEmpty();
     }
 
-    /** Whether the failure may be that the brokers reject the source's batch limit as too high. */
-    boolean mayExceedBatchLimit(GqException failure) {
-        return failure.code() == ErrorCode.INVALID_CONFIG
-                && topic.config().containsKey(CopySettings.MESSAGE_SIZE)
-                && !settings.overrides().config().containsKey(CopySettings.MESSAGE_SIZE);
-    }
+/**
+ * Returns this change, and then those to try while the brokers reject the settings. They leave out what the source has and this cluster
+ * may lack: a higher batch limit, an object store, or both. What {@code --config} sets is never left out.
+ */
+List<SettingsChange> attempts() {
+List<SettingsChange> attempts = new ArrayList<>(List.of(this));
+if (isFromSource(CopySettings.MESSAGE_SIZE)) {
+attempts.add(withBrokersBatchLimit());
+}
+if (TieringSettings.ALL.stream().anyMatch(this::isFromSource) && !TieringSettings.isTiered(settings.overrides().config())) {
+attempts.addAll(attempts.stream().map(SettingsChange::withoutTiering).toList());
+}
+return attempts;
+}
 
-    SettingsChange withBrokersBatchLimit() {
+private boolean isFromSource(String key) {
+return topic.config().containsKey(key) && !settings.overrides().config().containsKey(key);
+}
+
+private SettingsChange withoutTiering() {
+Map<String, String> config = new HashMap<>(topic.config());
+config.keySet().removeIf(key -> TieringSettings.ALL.contains(key) && isFromSource(key));
+return new SettingsChange(new NewTopic(topic.name(), topic.partitions(), topic.replicas(), config), unset, settings);
+}
+
+private SettingsChange withBrokersBatchLimit() {
         Map<String, String> config = new HashMap<>(topic.config());
         config.remove(CopySettings.MESSAGE_SIZE);
         List<String> removed = new ArrayList<>(unset);
@@ -36,15 +56,17 @@ record SettingsChange(NewTopic topic, List<String> unset, CopySettings settings)
                 new NewTopic(topic.name(), topic.partitions(), topic.replicas(), config), removed, settings);
     }
 
-    /** Makes the call, and repeats it with the brokers' batch limit if the source's is too high. */
-    <T> T apply(Function<SettingsChange, T> call) {
-        try {
-            return call.apply(this);
-        } catch (GqException e) {
-            if (!mayExceedBatchLimit(e)) {
-                throw e;
-            }
-            return call.apply(withBrokersBatchLimit());
-        }
-    }
+/** Makes the call with each of the {@link #attempts}, until the brokers accept the settings. */
+<T> T apply(Function<SettingsChange, T> call) {
+Iterator<SettingsChange> attempts = attempts().iterator();
+while (true) {
+try {
+return call.apply(attempts.next());
+} catch (GqException e) {
+if (e.code() != ErrorCode.INVALID_CONFIG || !attempts.hasNext()) {
+throw e;
+}
+}
+}
+}
 }

@@ -1,5 +1,6 @@
 package io.gq.cli.restore;
 
+import io.gq.core.service.TieringSettings;
 import io.gq.cli.restore.RestorePlan.Action;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
@@ -127,7 +128,8 @@ final class PlanValidation {
             }
         }
         if (first != null) {
-            throw rejection(rejected, first);
+            boolean tiered = topics.stream().anyMatch(topic -> topic.name().equals(rejected.get(0)) && TieringSettings.isTiered(topic.target().config()));
+throw rejection(rejected, first, tiered);
         }
         return effective;
     }
@@ -150,8 +152,10 @@ final class PlanValidation {
         boolean exists = topic.action() != Action.CREATE;
         boolean pending = topic.action() != Action.NONE;
         NewTopic target = topic.target();
+Map<String, String> given = new HashMap<>(scope.config);
+given.keySet().retainAll(target.config().keySet());
         return new PlannedLoad(
-                exists ? new NewTopic(target.name(), target.partitions(), target.replicas(), scope.config) : target,
+                exists ? new NewTopic(target.name(), target.partitions(), target.replicas(), given) : target,
                 exists,
                 List.of(),
                 topic.action() == Action.CREATE && topic.bytes() > 0,
@@ -195,7 +199,7 @@ final class PlanValidation {
         return Objects.requireNonNull(cluster.topics().get(topic.name()));
     }
 
-    private static GqException rejection(List<String> topics, GqException first) {
+    private static GqException rejection(List<String> topics, GqException first, boolean tiered) {
         String reason = String.valueOf(first.getMessage());
         String others = topics.size() == 1
                 ? ""
@@ -205,7 +209,7 @@ final class PlanValidation {
                 "Topic " + topics.get(0) + " cannot be restored: " + reason + (reason.endsWith(".") ? "" : ".")
                         + others,
                 (first.code() == ErrorCode.INVALID_CONFIG
-                                ? "replace the setting with --config KEY=VALUE"
+                                ? "replace the setting with --config KEY=VALUE" + (tiered ? ", such as --config tiered=false" : "")
                                 : first.hint())
                         + "; or leave the topic out with --exclude");
     }

@@ -1,5 +1,7 @@
 package io.gq.cli.restore;
 
+import io.gq.core.service.TieringSettings;
+import io.gq.core.Feature;
 import io.gq.cli.restore.RestorePlan.Action;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.Amounts;
@@ -184,6 +186,9 @@ final class RestorePlanner {
                 .toList();
         Map<String, String> config = new HashMap<>(settings.config());
         config.putAll(scope.config);
+if (cluster.featureLevel() < Feature.TIERING.level() && !TieringSettings.isTiered(config)) {
+config.keySet().removeAll(TieringSettings.ALL);
+}
         return new RestorePlan.Topic(
                 saved,
                 new NewTopic(name, saved.partitions().size(), replicas, config),

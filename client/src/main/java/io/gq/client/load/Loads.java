@@ -1,5 +1,6 @@
 package io.gq.client.load;
 
+import io.gq.core.service.TieringSettings;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.client.GqException;
@@ -117,7 +118,8 @@ public final class Loads {
     private static ValidateLoadRequest.Accepted accepted(TopicInfo topic, ValidateLoadRequest.Restored restored) {
         ValidateLoadRequest.Accepted.Builder accepted = ValidateLoadRequest.Accepted.newBuilder()
                 .setName(topic.getName())
-                .addAllRoutes(restored.getRoutesList());
+                .setTiered(TieringSettings.isTiered(topic.getConfigMap()))
+.addAllRoutes(restored.getRoutesList());
         for (int i = 0; i < topic.getPartitionsCount(); i++) {
             accepted.addPartitionsBuilder()
                     .addAllReplicas(topic.getPartitions(i).getReplicasList())

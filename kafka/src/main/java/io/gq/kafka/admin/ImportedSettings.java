@@ -1,5 +1,6 @@
 package io.gq.kafka.admin;
 
+import io.gq.core.service.TieringSettings;
 import io.gq.core.service.TopicService;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,10 +28,12 @@ public record ImportedSettings(Map<String, String> values, List<String> notes) {
 
     public static ImportedSettings of(Config source) {
         ImportedSettings settings = new ImportedSettings(new TreeMap<>(), new ArrayList<>());
+ConfigEntry remote = source.get("remote.storage.enable");
+boolean tiered = remote != null && Boolean.parseBoolean(remote.value());
         source.entries().stream()
                 .filter(entry -> entry.value() != null)
                 .sorted(Comparator.comparing(ConfigEntry::name))
-                .forEach(settings::add);
+                .forEach(entry -> settings.add(entry, tiered));
         // This spelling works at every feature level.
         if (TopicSettings.NO_CLEANUP.equals(settings.values.get("cleanup_policy"))) {
             settings.values.putAll(Map.of("cleanup_policy", "delete", "retention_ms", "-1", "retention_bytes", "-1"));
@@ -39,11 +42,14 @@ public record ImportedSettings(Map<String, String> values, List<String> notes) {
         return settings;
     }
 
-    private void add(ConfigEntry entry) {
+    private void add(ConfigEntry entry, boolean tiered) {
         String setting = entry.name() + "=" + entry.value();
         try {
             TopicSettings.toGq(Map.of(entry.name(), entry.value())).forEach((key, value) -> {
-                if (!key.startsWith(TopicService.KAFKA_SETTING_PREFIX)) {
+                if (!tiered && TieringSettings.ALL.contains(key)) {
+return; // they have no effect in the source, and older brokers would reject them
+}
+if (!key.startsWith(TopicService.KAFKA_SETTING_PREFIX)) {
                     String copied = key.equals(MESSAGE_SIZE)
                             ? Long.toString(Math.max(MESSAGE_BYTES_MIN, Long.parseLong(value)))
                             : value;

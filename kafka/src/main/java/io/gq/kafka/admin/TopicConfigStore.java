@@ -2,6 +2,8 @@ package io.gq.kafka.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.util.stream.Stream;
+import io.gq.core.service.ConfigService.Setting;
 import io.gq.core.TopicName;
 import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicSpec;
@@ -25,7 +27,8 @@ record TopicConfigStore(TopicService topics) implements ConfigStore {
         Map<String, String> values = TopicSettings.toGq(set);
         // MirrorMaker deletes every setting that its source has not set, including those of other Kafka versions.
         List<String> keys =
-                unset.stream().flatMap(name -> TopicSettings.key(name).stream()).toList();
+                Stream.concat(unset.stream().flatMap(name -> TopicSettings.key(name).stream()), TopicSettings.formerKeys(Stream.concat(set.keySet().stream(), unset.stream()))).toList();
+TopicSettings.checkTiering(topics.describe(context.principal(), TopicSpec.named(topic)).overrides(), values, keys);
         return validateOnly
                 ? completedFuture(topics.previewAlter(context.principal(), topic, values, keys))
                 : topics.alter(context.principal(), topic, values, keys);

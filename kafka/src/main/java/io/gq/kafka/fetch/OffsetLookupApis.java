@@ -100,12 +100,8 @@ public final class OffsetLookupApis {
                 .thenApply(listed -> {
                     ListOffsetsPartitionResponse result =
                             new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
-                    // If no record matches, the service returns the high watermark and Kafka returns -1. Nothing is in
-                    // tiered storage.
-                    if (timestamp == LATEST
-                            || timestamp == EARLIEST
-                            || timestamp == EARLIEST_LOCAL
-                            || listed.timestampMs() >= 0) {
+                    // If no record matches, the service returns the high watermark and Kafka returns -1.
+if ((timestamp < 0 && timestamp != MAX_TIMESTAMP) || listed.timestampMs() >= 0) {
                         result.setOffset(listed.offset()).setTimestamp(listed.timestampMs());
                     }
                     // Earlier records may be from earlier terms, so their epoch stays unknown.
@@ -122,7 +118,16 @@ public final class OffsetLookupApis {
         if (timestamp == MAX_TIMESTAMP) {
             return new At.MaxTimestamp();
         }
-        return timestamp == LATEST ? new At.Latest() : new At.Earliest();
+        if (timestamp == EARLIEST_LOCAL) {
+return new At.EarliestLocal();
+}
+if (timestamp == LATEST_TIERED) {
+return new At.LatestTiered();
+}
+if (timestamp == EARLIEST_PENDING_UPLOAD) {
+return new At.EarliestPendingUpload();
+}
+return timestamp == LATEST ? new At.Latest() : new At.Earliest();
     }
 
     private CompletableFuture<OffsetForLeaderEpochResponseData> endOffsets(

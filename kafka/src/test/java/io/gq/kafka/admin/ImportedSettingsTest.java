@@ -34,15 +34,15 @@ class ImportedSettingsTest {
         ImportedSettings settings = translate(
                 set("segment.bytes", "1000"),
                 set("min.insync.replicas", "2"),
-                set("remote.storage.enable", "true"),
+                set("unclean.leader.election.enable", "true"),
                 set("vendor.tier", "hot"));
 
         assertThat(settings.values()).isEqualTo(Map.of("segment_bytes", "65536"));
         assertThat(settings.notes())
                 .containsExactly(
                         "min.insync.replicas=2 is not copied, because it has no effect in gq.",
-                        "remote.storage.enable=true is not copied, because gq does not support it.",
                         "segment.bytes=1000 is outside gq's range and becomes segment_bytes=65536.",
+"unclean.leader.election.enable=true is not copied, because gq does not support it.",
                         "vendor.tier=hot is not copied, because gq does not support it.");
     }
 
@@ -68,7 +68,17 @@ class ImportedSettingsTest {
         assertThat(settings.notes()).isEmpty();
     }
 
-    private static ImportedSettings translate(ConfigEntry... entries) {
+    @Test
+void shouldCopyTheSettingsOfTieringOnlyFromATieredTopic() {
+ConfigEntry time = set("local.retention.ms", "60000");
+ConfigEntry size = inherited("local.retention.bytes", "-2");
+
+assertThat(translate(set("remote.storage.enable", "true"), time, size).values())
+.isEqualTo(Map.of("tiered", "true", "local_retention_ms", "60000", "local_retention_bytes", "-1"));
+assertThat(translate(inherited("remote.storage.enable", "false"), time, size).values()).isEmpty();
+}
+
+private static ImportedSettings translate(ConfigEntry... entries) {
         return ImportedSettings.of(new Config(List.of(entries)));
     }
 

@@ -19,6 +19,21 @@ export const createTopic = () =>
       replicas: { label: 'Replicas', type: 'number', placeholder, half: true },
       retention_ms: { label: 'Retention', placeholder, help: 'Such as 12h or 30d, or -1 for unlimited.', half: true },
       durability: { label: 'Durability', choices: [['', placeholder], 'fsync', 'replicated'], half: true },
+      tiered: {
+        label: 'Tiered storage',
+        choices: [
+          ['', 'Off'],
+          ['true', 'On'],
+        ],
+        help: 'Moves older records to the object store of the brokers.',
+        half: true,
+      },
+      local_retention_ms: {
+        label: 'Time on disk',
+        placeholder: '6h',
+        help: 'How long a tiered topic keeps records on the brokers.',
+        half: true,
+      },
     },
     command: ({ name, partitions, replicas, ...config }) =>
       cli('gq-admin create-topic', [name || 'NAME'], {
