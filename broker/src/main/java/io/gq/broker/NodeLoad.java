@@ -1,5 +1,7 @@
 package io.gq.broker;
 
+import io.gq.partition.machine.TierStatus;
+import io.gq.broker.host.HostedPartition;
 import io.gq.broker.config.ReplicaBudget;
 import io.gq.broker.data.DiskGuard;
 import io.gq.broker.metrics.ByteRate;
@@ -116,10 +118,13 @@ final class NodeLoad {
     BrokerReport report() {
         BrokerReport.Builder report =
                 BrokerReport.newBuilder().setFoundsAlone(runtime.config().foundsAlone());
-        state.hosted()
-                .all()
-                .forEach(replica -> report.putReplicaBytes(
-                        replica.id().toString(), replica.view().bytes()));
+        for (HostedPartition replica : state.hosted().all()) {
+report.putReplicaBytes(replica.id().toString(), replica.view().bytes());
+TierStatus tiers = replica.view().tierStatus();
+if (tiers.remoteBytes() > 0) {
+report.putTotalBytes(replica.id().toString(), tiers.totalBytes());
+}
+}
         return report.build();
     }
 }

@@ -58,7 +58,7 @@ final class NodeQuotas {
         if (image.security().tenants().isEmpty() || !images.isCurrent() || !collecting.compareAndSet(false, true)) {
             return;
         }
-        var unused = reports.sizes(image)
+        var unused = reports.totalSizes(image)
                 .thenAccept(sizes -> {
                     synchronized (this) {
                         tenants.update(images.image(), sizes);

@@ -2143,12 +2143,21 @@ components:
         loading: {type: boolean, description: Whether a restore or an import is filling the topic. It then rejects producers.}
         source: {type: string, description: "What a restore, import or mirror has loaded it from."}
         records: {type: integer, format: int64, description: Retained offsets. Absent if a partition has no reachable replica.}
-        bytes: {type: integer, format: int64, description: The size of one copy. Absent like records.}
+        bytes: {type: integer, format: int64, description: "The size of one copy, including the records in the object store. Absent like records."}
+        tier: {$ref: "#/components/schemas/TierSizes"}
         config: {type: object, additionalProperties: {type: string}, description: Every setting in effect. Absent in lists.}
         queues: {type: array, items: {type: string}, description: Absent in lists.}
         add_partitions_warning:
           type: string
           description: What adding partitions breaks, if the topic is compacted or deduplicates. Absent in lists.
+    TierSizes:
+      type: object
+      description: Present if the topic is tiered or still has records in the object store, and every partition has a reachable replica.
+      required: [local_bytes, remote_bytes, upload_lag_bytes]
+      properties:
+        local_bytes: {type: integer, format: int64, description: The size of one copy on the disks.}
+        remote_bytes: {type: integer, format: int64}
+        upload_lag_bytes: {type: integer, format: int64, description: An estimate of the records that are not uploaded yet.}
     TopicPage:
       type: object
       required: [items, total]
@@ -2181,10 +2190,30 @@ components:
         term: {type: integer, format: int64}
         start_offset: {type: integer, format: int64}
         end_offset: {type: integer, format: int64}
-        bytes: {type: integer, format: int64}
+        bytes: {type: integer, format: int64, description: "Counts each record once, including those in the object store."}
+        tier: {$ref: "#/components/schemas/PartitionTier"}
         healthy: {type: boolean, description: It has a leader that accepts writes.}
         diagnosis: {type: string, description: "Why there is no leader, and what to do."}
         replicas: {type: array, items: {$ref: "#/components/schemas/Replica"}}
+    PartitionTier:
+      type: object
+      description: Present if the topic is tiered, or the partition still has records in the object store.
+      required: [local_start_offset, uploaded_end_offset, local_bytes, remote_bytes, upload_lag_bytes]
+      properties:
+        local_start_offset: {type: integer, format: int64, description: Earlier records are only in the object store.}
+        uploaded_end_offset: {type: integer, format: int64, description: The first retained offset that is not uploaded.}
+        local_bytes: {type: integer, format: int64, description: On the disk of one replica.}
+        remote_bytes: {type: integer, format: int64}
+        upload_lag_bytes: {type: integer, format: int64, description: An estimate of the records that are not uploaded yet.}
+        hold: {$ref: "#/components/schemas/EvictionHold"}
+        failure: {type: string, description: Why the leader uploads or deletes nothing.}
+    EvictionHold:
+      type: object
+      description: The oldest record that has to stay on the disks.
+      required: [kind, offset]
+      properties:
+        kind: {type: string, enum: [queue, route, transaction, half_message, delayed_record]}
+        offset: {type: integer, format: int64}
     Replica:
       type: object
       required: [broker, role, term, bytes]

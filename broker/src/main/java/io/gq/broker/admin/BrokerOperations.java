@@ -1,5 +1,8 @@
 package io.gq.broker.admin;
 
+import io.gq.proto.v1.TierInfo;
+import io.gq.partition.machine.TierStatus;
+import io.gq.core.service.TierState;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.metadata.ImageHolder;
@@ -91,13 +94,13 @@ public record BrokerOperations(
                 .map(OpenTransaction::transactionalId)
                 .filter(id -> authorizer.allows(principal, Operation.DESCRIBE, Resource.transactionalId(id)))
                 .orElse(null);
-        return new Log(
+        TierStatus tiers = log.tierStatus();
+return new Log(
                 replica.name().partition(),
                 log.logStartOffset(),
                 stableOffset,
                 endOffset,
-                log.bytes(),
-                transactionalId);
+                tiers.totalBytes(), log.bytes(), tiers.remoteBytes(), transactionalId);
     }
 
     @Override
@@ -129,8 +132,13 @@ public record BrokerOperations(
                 status.getCatchingUp() ? -1 : status.getHighWatermark(),
                 status.getBytes(),
                 status.getDiskFull(),
-                status.getError());
-    }
+                status.getError(), status.hasTier() ? tier(status.getTier()) : null);
+}
+
+private static TierState tier(TierInfo info) {
+return new TierState(info.getLocalStartOffset(), info.getUploadedEndOffset(), info.getRemoteBytes(), info.getUploadLagBytes(), info.getTotalBytes(),
+info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.getHeldOffset()), info.getFailure());
+}
 
     @Override
     public CompletableFuture<Void> transferLeader(

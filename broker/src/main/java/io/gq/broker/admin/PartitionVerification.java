@@ -62,19 +62,22 @@ public final class PartitionVerification {
                     .mapToLong(ReplicaVerification::getCleanTo)
                     .max()
                     .orElse(0);
-            boolean comparable = read.stream()
+            // A replica that has evicted or deleted records since it reported its start left them out of its digest.
+long start = read.stream().mapToLong(ReplicaVerification::getStartOffset).max().orElse(0);
+boolean sameStart = start <= response.getFromOffset() || read.stream().map(ReplicaVerification::getDigest).distinct().count() == 1;
+boolean comparable = sameStart && read.stream()
                     .allMatch(replica -> replica.getCleanTo() == cleanTo
                             && (!replica.getCompacting() || response.getFromOffset() >= cleanTo));
             if (comparable) {
                 return CompletableFuture.completedFuture(response);
             }
             return attempts > 1
-                    ? verifyComparably(partition, cleanTo, timeout, attempts - 1)
+                    ? verifyComparably(partition, sameStart ? cleanTo : Math.max(cleanTo, start), timeout, attempts - 1)
                     : CompletableFuture.completedFuture(withoutDigests(response));
         });
     }
 
-    /** The replicas were checked, but compaction moves on faster than they can be compared. */
+    /** The replicas were checked, but compaction or eviction moves on faster than they can be compared. */
     private static VerifyPartitionResponse withoutDigests(VerifyPartitionResponse response) {
         VerifyPartitionResponse.Builder uncompared =
                 response.toBuilder().setFromOffset(Math.max(response.getFromOffset(), response.getToOffset()));
@@ -130,7 +133,7 @@ public final class PartitionVerification {
             Duration timeout) {
         List<ReplicaStatus> whole =
                 statuses.stream().filter(s -> WHOLE.contains(s.getRole())).toList();
-        long from = whole.stream().mapToLong(ReplicaStatus::getLogStartOffset).reduce(fromMin, Math::max);
+        long from = whole.stream().mapToLong(PartitionVerification::localStart).reduce(fromMin, Math::max);
         long to =
                 whole.stream().mapToLong(ReplicaStatus::getHighWatermark).min().orElse(0);
         VerifyReplicaRequest scope = VerifyReplicaRequest.newBuilder()
@@ -156,7 +159,11 @@ public final class PartitionVerification {
                         .build());
     }
 
-    private static ReplicaVerification refused(ReplicaStatus status) {
+    private static long localStart(ReplicaStatus status) {
+return status.hasTier() ? status.getTier().getLocalStartOffset() : status.getLogStartOffset();
+}
+
+private static ReplicaVerification refused(ReplicaStatus status) {
         return ReplicaVerification.newBuilder()
                 .setNodeId(status.getNodeId())
                 .setRole(status.getRole())

@@ -1,5 +1,6 @@
 package io.gq.broker.host;
 
+import io.gq.partition.machine.TieredLog;
 import io.gq.broker.scrub.ScrubTarget;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -275,6 +276,27 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     /** Whether the topic is tiered now. One that no longer is may still have objects. */
 public boolean uploads() {
 return machine.config().localRetention() != null;
+}
+
+public TieredLog tiers() {
+return machine.tiers();
+}
+
+/** The first committed offset that cannot be evicted, and what needs it. A queue or route that reads evicted records holds none. */
+public Optional<Map.Entry<RetentionHold, Long>> evictionHold() {
+return machine.readTables(() -> {
+long offset = machine.evictionHold(true);
+if (offset >= machine.highWatermark()) {
+return Optional.empty();
+}
+RetentionHold kind = machine.holds().entrySet().stream()
+.filter(hold -> hold.getValue() == offset)
+.map(Map.Entry::getKey)
+.findFirst()
+// Of queues and routes, holds() has only the slowest, which may be below the local start.
+.orElseGet(() -> machine.queues().firstHeldFrom(offset) == offset ? RetentionHold.QUEUE : RetentionHold.ROUTE);
+return Optional.of(Map.entry(kind, offset));
+});
 }
 
 /** On the leader, why the partition uploads or deletes nothing; otherwise empty. */

@@ -1,5 +1,7 @@
 package io.gq.broker.scaling;
 
+import java.util.HashMap;
+import java.util.function.Function;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
@@ -33,13 +35,25 @@ public final class BrokerReports {
         return replicas.report(node, TIMEOUT);
     }
 
-    /** The size of each partition's largest replica among the brokers that respond. */
-    public CompletableFuture<Map<GroupId, Long>> sizes(ClusterImage image) {
+    /** The size on disk of each partition's largest replica among the brokers that respond. */
+public CompletableFuture<Map<GroupId, Long>> sizes(ClusterImage image) {
+return largest(image, BrokerReport::getReplicaBytesMap);
+}
+
+/** Like {@link #sizes}, but includes the records that are only in the object store. */
+public CompletableFuture<Map<GroupId, Long>> totalSizes(ClusterImage image) {
+return largest(image, report -> {
+Map<String, Long> bytes = new HashMap<>(report.getReplicaBytesMap());
+bytes.putAll(report.getTotalBytesMap());
+return bytes;
+});
+}
+
+private CompletableFuture<Map<GroupId, Long>> largest(ClusterImage image, Function<BrokerReport, Map<String, Long>> reported) {
         Map<GroupId, Long> sizes = new ConcurrentHashMap<>();
         return CompletableFuture.allOf(reachable(image).stream()
                         .map(node -> of(node).exceptionally(failure -> BrokerReport.getDefaultInstance())
-                                .thenAccept(report -> report.getReplicaBytesMap()
-                                        .forEach(
+                                .thenAccept(report -> reported.apply(report).forEach(
                                                 (group, bytes) -> sizes.merge(GroupId.parse(group), bytes, Math::max))))
                         .toArray(CompletableFuture[]::new))
                 .thenApply(done -> sizes);

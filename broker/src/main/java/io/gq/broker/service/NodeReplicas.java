@@ -1,5 +1,8 @@
 package io.gq.broker.service;
 
+import io.gq.proto.v1.TierInfo;
+import io.gq.partition.machine.TierStatus;
+import java.util.Locale;
 import io.gq.broker.host.CatchUp;
 import io.gq.broker.host.ControllerHost;
 import io.gq.broker.host.HostedPartition;
@@ -162,7 +165,8 @@ public final class NodeReplicas implements Replicas {
                     .setServing(partition.get().serving())
                     .setMoveSentBytes(replica.moveSentBytes())
                     .setBytes(view.bytes());
-            if (withDigest) {
+            tier(partition.get()).ifPresent(answer::setTier);
+if (withDigest) {
                 PartitionDigest digest = view.digest();
                 answer.setDigest(digest.startOffset() + "-" + digest.endOffset() + ":" + digest.sha256());
             }
@@ -170,8 +174,26 @@ public final class NodeReplicas implements Replicas {
         return answer.build();
     }
 
-    @Override
-    public CompletableFuture<ReplicaVerification> verify(GroupId group, VerifyReplicaRequest request) {
+    private static Optional<TierInfo> tier(HostedPartition partition) {
+TierStatus status = partition.view().tierStatus();
+if (!partition.uploads() && status.remoteBytes() == 0) {
+return Optional.empty();
+}
+TierInfo.Builder info = TierInfo.newBuilder()
+.setLocalStartOffset(status.localStartOffset())
+.setUploadedEndOffset(status.uploadedEndOffset())
+.setRemoteBytes(status.remoteBytes())
+.setTotalBytes(status.totalBytes())
+.setFailure(partition.tieringFailure());
+if (partition.uploads()) {
+info.setUploadLagBytes(status.pendingBytes());
+partition.evictionHold().ifPresent(hold -> info.setHeldBy(hold.getKey().name().toLowerCase(Locale.ROOT)).setHeldOffset(hold.getValue()));
+}
+return Optional.of(info.build());
+}
+
+@Override
+public CompletableFuture<ReplicaVerification> verify(GroupId group, VerifyReplicaRequest request) {
         return verifier.verify(serving(group), request);
     }
 

@@ -146,8 +146,7 @@ final class ClusterText {
                                 replica.logStartOffset(),
                                 replica.highWatermark(),
                                 replica.bytes(),
-                                replica.diskFull(),
-                                replica.error()))
+                                replica.diskFull(), replica.error(), replica.tier()))
                         .toList());
     }
 }

@@ -1,5 +1,6 @@
 package io.gq.cli.support;
 
+import io.gq.core.service.TierState;
 import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.ReplicaDescription;
 import io.gq.client.admin.TopicDescription;
@@ -49,7 +50,7 @@ public final class Shown {
     }
 
     private static JsonObject json(ReplicaDescription replica) {
-        return JsonObject.of("partition", replica.partition())
+        JsonObject json = JsonObject.of("partition", replica.partition())
                 .with("node", replica.node())
                 .with("role", replica.role())
                 .with("term", replica.term())
@@ -62,6 +63,8 @@ public final class Shown {
                 .with("digest", replica.digest())
                 .with("error", replica.error())
                 .with("peer_id", replica.peerId());
+TierState tier = replica.tier();
+return tier == null ? json : json.with("tier", ShownTiers.json(tier));
     }
 
     /** Shows only the given settings, because the others are mostly defaults. */
@@ -97,7 +100,7 @@ public final class Shown {
                 }
             }
         }
-        return head(details.topic(), details.topic().config().keySet()) + table.text();
+        return head(details.topic(), details.topic().config().keySet()) + table.text() + ShownTiers.text(details);
     }
 
     private static String head(TopicDescription topic, Collection<String> settings) {

@@ -1,5 +1,7 @@
 package io.gq.client.admin;
 
+import io.gq.proto.v1.TierInfo;
+import io.gq.core.service.TierState;
 import io.gq.client.internal.Errors;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.BrokerInfo;
@@ -37,8 +39,13 @@ final class Descriptions {
                 status.getVotedFor(),
                 status.getDiskFull(),
                 status.getDiskFreeBytes(),
-                status.getLastTerm());
-    }
+                status.getLastTerm(), status.hasTier() ? tier(status.getTier()) : null);
+}
+
+private static TierState tier(TierInfo info) {
+return new TierState(info.getLocalStartOffset(), info.getUploadedEndOffset(), info.getRemoteBytes(), info.getUploadLagBytes(), info.getTotalBytes(),
+info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.getHeldOffset()), info.getFailure());
+}
 
     static RecoveryPlan recovery(TopicPartition partition, RecoverPartitionResponse answer) {
         List<ReplicaDescription> replicas =

@@ -33,8 +33,7 @@ final class Logs {
             int broker,
             long start,
             long end,
-            long bytes,
-            long waiting,
+            long bytes, long localBytes, long remoteBytes, long waiting,
             @Nullable String transaction) {
 
         /** The last stable offset. */
@@ -90,7 +89,7 @@ final class Logs {
                                 cluster.self().value(),
                                 log.startOffset(),
                                 log.endOffset(),
-                                log.bytes(),
+                                log.bytes(), log.localBytes(), log.remoteBytes(),
                                 log.endOffset() - log.stableOffset(),
                                 log.transactionalId())))
                 .toList());

@@ -3,6 +3,7 @@ package io.gq.console.api;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.gq.core.service.TieringSettings;
 import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
@@ -42,12 +43,13 @@ record TopicsResource(Cluster cluster, Logs logs) {
             boolean loading,
             @Nullable String source,
             @Nullable Long records,
-            @Nullable Long bytes,
-            @Nullable Map<String, String> config,
+            @Nullable Long bytes, @Nullable TierSizes tier, @Nullable Map<String, String> config,
             @Nullable List<String> queues,
             @Nullable String addPartitionsWarning) {}
 
-    private record NewTopic(
+    private record TierSizes(long localBytes, long remoteBytes, long uploadLagBytes) {}
+
+private record NewTopic(
             int partitions, int replicas, @Nullable Map<String, String> config, boolean dryRun) {}
 
     private record Change(
@@ -156,7 +158,7 @@ record TopicsResource(Cluster cluster, Logs logs) {
                 complete
                         ? own.stream().mapToLong(log -> log.end() - log.start()).sum()
                         : null,
-                complete ? own.stream().mapToLong(Logs.Log::bytes).sum() : null,
+                complete ? own.stream().mapToLong(Logs.Log::bytes).sum() : null, complete ? tier(topic, own) : null,
                 queues == null ? null : topic.config(),
                 queues,
                 queues == null
@@ -165,7 +167,16 @@ record TopicsResource(Cluster cluster, Logs logs) {
                                 .orElse(null));
     }
 
-    private CompletableFuture<?> create(Request request) {
+    private static @Nullable TierSizes tier(TopicDescription topic, List<Logs.Log> logs) {
+boolean tiered = TieringSettings.isTiered(topic.config());
+long remoteBytes = logs.stream().mapToLong(Logs.Log::remoteBytes).sum();
+if (!tiered && remoteBytes == 0) {
+return null;
+}
+return new TierSizes(logs.stream().mapToLong(Logs.Log::localBytes).sum(), remoteBytes, tiered ? logs.stream().mapToLong(Logs.Log::bytes).sum() - remoteBytes : 0);
+}
+
+private CompletableFuture<?> create(Request request) {
         Principal principal = request.principal();
         NewTopic body = request.body(NewTopic.class);
         var wanted = new TopicService.NewTopic(

@@ -33,6 +33,7 @@ public interface OperationsService {
      * The committed offsets and the size of a local replica.
      *
      * @param stableOffset the first offset of the oldest open transaction, or {@code endOffset} if none is open
+     * @param bytes counts each record once, whether it is on the disk, in the object store or in both
      * @param transactionalId of that transaction; null if there is none, or the caller may not describe it
      */
     record Log(
@@ -40,8 +41,7 @@ public interface OperationsService {
             long startOffset,
             long stableOffset,
             long endOffset,
-            long bytes,
-            @Nullable String transactionalId) {}
+            long bytes, long localBytes, long remoteBytes, @Nullable String transactionalId) {}
 
     /** The setting {@code cluster_name}, which is public like the metrics that carry it. */
     String clusterName();

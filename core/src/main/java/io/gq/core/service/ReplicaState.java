@@ -1,5 +1,7 @@
 package io.gq.core.service;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The status that one replica of a partition reports.
  *
@@ -7,6 +9,7 @@ package io.gq.core.service;
  * @param follows the node that it considers the leader, or 0
  * @param highWatermark -1 until the replica has caught up after a restart
  * @param error why the replica is not serving, or empty
+ * @param tier null unless the topic is tiered or the partition has records in the object store
  */
 public record ReplicaState(
         int node,
@@ -18,9 +21,14 @@ public record ReplicaState(
         long highWatermark,
         long bytes,
         boolean diskFull,
-        String error) {
+        String error, @Nullable TierState tier) {
 
-    public boolean reachable() {
+    /** The size of the partition, including the records that are only in the object store. */
+public long totalBytes() {
+return tier == null ? bytes : tier.totalBytes();
+}
+
+public boolean reachable() {
         return !role.equals("UNREACHABLE");
     }
 }

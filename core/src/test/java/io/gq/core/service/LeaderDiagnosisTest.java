@@ -115,6 +115,6 @@ class LeaderDiagnosisTest {
     }
 
     private static ReplicaState replica(int node, String role, int follows, boolean diskFull, String error) {
-        return new ReplicaState(node, role, follows, 7, 100 + node, 0, 0, 0, diskFull, error);
+        return new ReplicaState(node, role, follows, 7, 100 + node, 0, 0, 0, diskFull, error, null);
     }
 }

@@ -19,6 +19,7 @@ import { deleteRecords, deleteTopic } from './deletion.js';
 import { HalfMessages } from './half-messages.js';
 import { topicBadge } from './list.js';
 import { Readers } from './readers.js';
+import { Tiering } from './tiering.js';
 
 /** @param {string} name @param {string} value */
 function readable(name, value = '') {
@@ -61,12 +62,16 @@ const topicSettings = (topic) =>
     ],
   );
 
+/** @param {Api['Topic']} topic @returns {[string, string][]} */
+const tieringTab = ({ tier, config }) => (tier || config?.tiered === 'true' ? [['tiering', 'Tiered storage']] : []);
+
 /** @param {Api['Topic']} topic @param {boolean} [jobs] */
 function currentTab(topic, jobs) {
   const { tab } = route.value.query;
   if (tab === 'readers') return [Flow({ kind: 'topic', name: topic.name }), Readers({ topic: topic.name })];
   if (tab === 'half') return HalfMessages({ topic: topic.name });
   if (tab === 'partitions') return Topology({ topic: topic.name });
+  if (tab === 'tiering') return Tiering({ topic });
   return tab === 'settings' ? topicSettings(topic) : RecordBrowser({ topic, jobs }, topic.id);
 }
 
@@ -106,6 +111,7 @@ export function topicScreen(name) {
         ['readers', 'Rates and readers'],
         ['half', 'Half messages'],
         ['partitions', 'Partitions', topic.partitions],
+        ...tieringTab(topic),
         ['settings', 'Settings'],
       ]),
       currentTab(topic, jobs),
