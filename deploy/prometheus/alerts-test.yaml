@@ -637,3 +637,39 @@ tests:
     input_series:
       - {series: 'gq_oidc_fetch_failing{job="gq", node="1", issuer="corp"}', values: '0x50 1x10'}
     alert_rule_test: [{alertname: GqIssuerKeysUnavailable, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqTieringFailing fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_tier_failing_partitions{job="gq", node="1"}', values: '2x60'}
+    alert_rule_test:
+      - alertname: GqTieringFailing
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 cannot upload to or delete from the object store."
+              runbook: docs/operate/troubleshooting.md#the-object-store-is-unavailable
+  - name: GqTieringFailing does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_tier_failing_partitions{job="gq", node="1"}', values: '0x52 2x8'}
+    alert_rule_test: [{alertname: GqTieringFailing, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqTieredObjectUnreadable fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_tier_errors_total{job="gq", node="1", operation="read"}', values: '0x55 1x5'}
+    alert_rule_test:
+      - alertname: GqTieredObjectUnreadable
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1", operation: read}
+            exp_annotations:
+              summary: "Broker 1 could not read from the object store; an object may be missing or corrupt."
+              runbook: docs/operate/troubleshooting.md#an-object-is-missing-or-corrupt
+  - name: GqTieredObjectUnreadable does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_tier_errors_total{job="gq", node="1", operation="read"}', values: '3x60'}
+    alert_rule_test: [{alertname: GqTieredObjectUnreadable, eval_time: 1h, exp_alerts: []}]

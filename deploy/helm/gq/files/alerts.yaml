@@ -270,3 +270,18 @@ groups:
         annotations:
           summary: "Broker {{ $labels.node }} cannot fetch the signing keys of issuer {{ $labels.issuer }}."
           runbook: docs/operate/troubleshooting.md#an-identity-provider-is-unreachable
+
+      - alert: GqTieringFailing
+        expr: gq_tier_failing_partitions > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.node }} cannot upload to or delete from the object store."
+          runbook: docs/operate/troubleshooting.md#the-object-store-is-unavailable
+
+      - alert: GqTieredObjectUnreadable
+        expr: increase(gq_tier_errors_total{operation="read"}[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.node }} could not read from the object store; an object may be missing or corrupt."
+          runbook: docs/operate/troubleshooting.md#an-object-is-missing-or-corrupt

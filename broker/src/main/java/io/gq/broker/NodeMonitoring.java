@@ -1,5 +1,6 @@
 package io.gq.broker;
 
+import io.gq.broker.tiering.TierGauges;
 import io.gq.broker.audit.AuditLog;
 import io.gq.broker.config.LoggingConfig;
 import io.gq.broker.config.PartitionJsonEncoder;
@@ -31,6 +32,7 @@ final class NodeMonitoring {
                 Map.of(),
                 runtime.audit()::dropped);
         new TopicMeters(state.hosted()).register(metrics);
+new TierGauges(state.hosted()).register(metrics);
         new ReplicationGauges(runtime.node(), state.hosted(), state.images(), state.member(), state::heardLately)
                 .register(metrics);
         metrics.gauge(

@@ -61,7 +61,7 @@ public record BrokerMaintenance(
                         .map(failed -> new Inspection.FailedConnection(
                                 failed.getNodeId(), failed.getListener(), failed.getAddress(), failed.getCause()))
                         .toList(),
-                report.getCorruptReplicasList());
+                report.getCorruptReplicasList(), report.getTieringFailedCount() == 0 ? null : new Inspection.TieringFailure(report.getTieringFailedList(), report.getTieringFailure()));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.gq.broker.admin;
 
+import java.util.TreeMap;
+import java.util.SortedMap;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
@@ -56,7 +58,13 @@ public record SelfInspection(
                         .map(TopicPartition::toString)
                         .sorted()
                         .toList());
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
+        SortedMap<String, String> failures = new TreeMap<>();
+hosted.all().forEach(replica -> failures.put(replica.name().toString(), replica.tieringFailure()));
+failures.values().removeIf(String::isEmpty);
+if (!failures.isEmpty()) {
+report.addAllTieringFailed(failures.keySet()).setTieringFailure(failures.get(failures.firstKey()));
+}
+if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             report.setFilesOpen(system.getOpenFileDescriptorCount()).setFilesMax(system.getMaxFileDescriptorCount());
         }
         return report;

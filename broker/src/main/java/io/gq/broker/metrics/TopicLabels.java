@@ -7,19 +7,25 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Limits the number of topic labels. A topic keeps its label for as long as it is present, so that its counters stay continuous. */
-final class TopicLabels {
+public final class TopicLabels {
 
     /** Not a valid topic name. */
     private static final String OTHER = "(other)";
 
-    private final int topicsMax;
+    private static final int TOPICS_MAX = 1_000;
+
+private final int topicsMax;
     private final Set<String> labelled = new HashSet<>();
 
-    TopicLabels(int topicsMax) {
+    public TopicLabels() {
+this(TOPICS_MAX);
+}
+
+TopicLabels(int topicsMax) {
         this.topicsMax = topicsMax;
     }
 
-    synchronized List<BrokerMetrics.Labelled> series(Map<String, Long> byTopic) {
+    public synchronized List<BrokerMetrics.Labelled> series(Map<String, Long> byTopic) {
         labelled.retainAll(byTopic.keySet());
         Map<String, Long> byLabel = new TreeMap<>();
         byTopic.forEach((topic, value) -> {

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 /** Bytes per topic. Requests only add to a field of their replica; a scrape groups the fields by topic. */
 public final class TopicMeters {
 
-    private static final int TOPICS_MAX = 1_000;
+    
 
     private final HostedPartitions hosted;
-    private final TopicLabels labels = new TopicLabels(TOPICS_MAX);
+    private final TopicLabels labels = new TopicLabels();
 
     public TopicMeters(HostedPartitions hosted) {
         this.hosted = hosted;

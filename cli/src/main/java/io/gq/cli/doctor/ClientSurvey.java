@@ -119,6 +119,7 @@ final class ClientSurvey {
 
     private static Inspection inspection(BrokerInspection report) {
         BrokerInspection.Disk disk = report.disk();
+BrokerInspection.TieringFailure tiering = report.tiering();
         return new Inspection(
                 report.node(),
                 new Inspection.ClockOffset(
@@ -133,7 +134,7 @@ final class ClientSurvey {
                         .map(failed -> new Inspection.FailedConnection(
                                 failed.node(), failed.listener(), failed.address(), failed.cause()))
                         .toList(),
-                report.corruptReplicas());
+                report.corruptReplicas(), tiering == null ? null : new Inspection.TieringFailure(tiering.partitions(), tiering.cause()));
     }
 
     /** Before 0.3.0, a full disk shows only in the status of a replica. */

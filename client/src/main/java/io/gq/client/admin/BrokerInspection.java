@@ -1,5 +1,6 @@
 package io.gq.client.admin;
 
+import org.jspecify.annotations.Nullable;
 import io.gq.client.BrokerAddress;
 import io.gq.client.internal.Calls;
 import io.gq.client.internal.ClientRuntime;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * @param filesMax its limit on open files, or 0 if unknown
  * @param unreachable the listeners of other brokers to which it could not connect
  * @param corruptReplicas the partitions whose replica on it was found corrupt, and is not being rebuilt yet
+ * @param tiering null if none of the partitions that it leads fails to use the object store
  */
 public record BrokerInspection(
         int node,
@@ -29,14 +31,19 @@ public record BrokerInspection(
         int replicasRebuilding,
         int replicasDistrusted,
         List<FailedConnection> unreachable,
-        List<String> corruptReplicas) {
+        List<String> corruptReplicas, @Nullable TieringFailure tiering) {
 
     public BrokerInspection {
         unreachable = List.copyOf(unreachable);
         corruptReplicas = List.copyOf(corruptReplicas);
     }
 
-    /** Creates a report without corrupt replicas. */
+    /** Creates a report without a failure of tiered storage. */
+public BrokerInspection(int node, ClockOffset clock, Disk disk, long filesOpen, long filesMax, int replicasRebuilding, int replicasDistrusted, List<FailedConnection> unreachable, List<String> corruptReplicas) {
+this(node, clock, disk, filesOpen, filesMax, replicasRebuilding, replicasDistrusted, unreachable, corruptReplicas, null);
+}
+
+/** Creates a report without corrupt replicas. */
     public BrokerInspection(
             int node,
             ClockOffset clock,
@@ -63,7 +70,14 @@ public record BrokerInspection(
     /** A failed attempt to connect to a listener of the broker {@code node}. */
     public record FailedConnection(int node, String listener, String address, String cause) {}
 
-    static CompletableFuture<BrokerInspection> request(ClientRuntime runtime, BrokerAddress address, Duration timeout) {
+    /**
+ * Partitions that cannot upload to or delete from the object store.
+ *
+ * @param cause that of the first one
+ */
+public record TieringFailure(List<String> partitions, String cause) {}
+
+static CompletableFuture<BrokerInspection> request(ClientRuntime runtime, BrokerAddress address, Duration timeout) {
         InstantSource time = runtime.outside().clock();
         return runtime.connections()
                 .to(address)
@@ -99,6 +113,6 @@ public record BrokerInspection(
                 response.getUnreachableList().stream()
                         .map(u -> new FailedConnection(u.getNodeId(), u.getListener(), u.getAddress(), u.getCause()))
                         .toList(),
-                response.getCorruptReplicasList());
+                response.getCorruptReplicasList(), response.getTieringFailedCount() == 0 ? null : new TieringFailure(List.copyOf(response.getTieringFailedList()), response.getTieringFailure()));
     }
 }

@@ -32,11 +32,12 @@ class DoctorReportTest {
     private boolean starting;
     private int controller = 1;
     private int level = 3;
+private Inspection.@Nullable TieringFailure tiering;
 
     @Test
     void shouldFindNothingInAHealthyCluster() {
         assertThat(report().checks())
-                .hasSize(10)
+                .hasSize(11)
                 .allMatch(check -> check.findings().isEmpty());
         assertThat(report().status()).isEqualTo(Finding.Severity.OK);
     }
@@ -138,7 +139,13 @@ class DoctorReportTest {
     }
 
     @Test
-    void shouldFindDifferingSettings() {
+void shouldFindPartitionsThatCannotUpload() {
+tiering = new Inspection.TieringFailure(List.of("logs-0", "logs-2"), "Cannot upload x: access denied");
+assertFinds("tiering", "error", "on broker 3 for logs-0, logs-2. Cannot upload x: access denied.");
+}
+
+@Test
+void shouldFindDifferingSettings() {
         third.messageSize = "64KB";
         assertFinds("settings", "warning", "max_message_size differs: 1MB on brokers 1, 2; 64KB on broker 3");
     }
@@ -195,8 +202,7 @@ class DoctorReportTest {
                                 node.filesMax,
                                 node.repairs,
                                 node.repairs,
-                                node.unreachable,
-                                List.of()));
+                                node.unreachable, List.of(), node == third ? tiering : null));
                 settings.put(
                         node.id,
                         List.of(
