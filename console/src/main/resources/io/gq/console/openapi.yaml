@@ -3451,6 +3451,9 @@ components:
       type: object
       properties:
         topics: {type: array, items: {type: string}, description: The default is all topics.}
+        read_objects:
+          type: boolean
+          description: Download the objects of tiered topics and verify their checksums. By default, only their presence and size are checked.
     Recovery:
       type: object
       properties:

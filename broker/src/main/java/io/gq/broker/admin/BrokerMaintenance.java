@@ -1,5 +1,7 @@
 package io.gq.broker.admin;
 
+import java.util.stream.Stream;
+import io.gq.proto.v1.ObjectCheck;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.TopicPartition;
 import io.gq.core.doctor.Inspection;
@@ -33,6 +35,7 @@ public record BrokerMaintenance(
         implements MaintenanceService {
 
     private static final int LEADER_WAIT_MS = 30_000;
+private static final int READ_OBJECTS_TIMEOUT_MS = 12 * 3_600_000;
 
     @Override
     public CompletableFuture<Inspected> inspect(Principal principal) {
@@ -65,15 +68,22 @@ public record BrokerMaintenance(
     }
 
     @Override
-    public CompletableFuture<List<String>> verify(Principal principal, String topic, int partition) {
+    public CompletableFuture<List<String>> verify(Principal principal, String topic, int partition, boolean readObjects) {
         new OperatorAccess(authorizer).read(principal);
         VerifyPartitionRequest request = VerifyPartitionRequest.newBuilder()
                 .setTopic(topic)
-                .setPartition(partition)
-                .build();
+                .setPartition(partition).setReadObjects(readObjects).setTimeoutMs(readObjects ? READ_OBJECTS_TIMEOUT_MS : 0).build();
         return run(() -> operators.verification().verify(request))
-                .thenApply(response -> problems(response.getReplicasList()));
-    }
+                .thenApply(response -> Stream.concat(problems(response.getReplicasList()).stream(), problems(response.getObjects()).stream()).toList());
+}
+
+private static List<String> problems(ObjectCheck objects) {
+List<String> problems = new ArrayList<>(objects.getDamageList());
+if (!objects.getError().isEmpty()) {
+problems.add("Not all objects were verified: " + objects.getError());
+}
+return problems;
+}
 
     static List<String> problems(List<ReplicaVerification> replicas) {
         List<String> problems = new ArrayList<>();

@@ -34,7 +34,9 @@ public final class PartitionVerification {
     private static final int ATTEMPTS = 3;
     private static final Set<String> WHOLE = Set.of("LEADER", "FOLLOWER", "CANDIDATE", "LEARNER");
 
-    private final Router router;
+    private enum ObjectScope { NONE, LISTING, CONTENTS }
+
+private final Router router;
     private final ReplicaClient replicas;
     private final RandomGenerator random;
 
@@ -49,12 +51,12 @@ public final class PartitionVerification {
         PartitionImage partition =
                 Router.partition(router.topic(TopicSpec.named(request.getTopic())), request.getPartition());
         Duration timeout = request.getTimeoutMs() == 0 ? TIMEOUT : Duration.ofMillis(request.getTimeoutMs());
-        return verifyComparably(partition, 0, timeout, ATTEMPTS);
+        return verifyComparably(partition, 0, request.getReadObjects() ? ObjectScope.CONTENTS : ObjectScope.LISTING, timeout, ATTEMPTS);
     }
 
     private CompletableFuture<VerifyPartitionResponse> verifyComparably(
-            PartitionImage partition, long fromMin, Duration timeout, int attempts) {
-        return verifyFrom(partition, fromMin, timeout).thenCompose(response -> {
+            PartitionImage partition, long fromMin, ObjectScope objects, Duration timeout, int attempts) {
+        return verifyFrom(partition, fromMin, objects, timeout).thenCompose(response -> {
             List<ReplicaVerification> read = response.getReplicasList().stream()
                     .filter(replica -> !replica.getDigest().isEmpty())
                     .toList();
@@ -72,7 +74,7 @@ boolean comparable = sameStart && read.stream()
                 return CompletableFuture.completedFuture(response);
             }
             return attempts > 1
-                    ? verifyComparably(partition, sameStart ? cleanTo : Math.max(cleanTo, start), timeout, attempts - 1)
+                    ? verifyComparably(partition, sameStart ? cleanTo : Math.max(cleanTo, start), ObjectScope.NONE, timeout, attempts - 1).thenApply(again -> response.hasObjects() ? again.toBuilder().setObjects(response.getObjects()).build() : again)
                     : CompletableFuture.completedFuture(withoutDigests(response));
         });
     }
@@ -86,7 +88,7 @@ boolean comparable = sameStart && read.stream()
     }
 
     private CompletableFuture<VerifyPartitionResponse> verifyFrom(
-            PartitionImage partition, long fromMin, Duration timeout) {
+            PartitionImage partition, long fromMin, ObjectScope objects, Duration timeout) {
         List<CompletableFuture<ReplicaStatus>> asked = new ArrayList<>();
         for (NodeId node : partition.replicas()) {
             asked.add(replicas.describe(node, partition.group(), false)
@@ -95,7 +97,7 @@ boolean comparable = sameStart && read.stream()
         long token = random.nextLong(1, Long.MAX_VALUE);
         return all(asked)
                 .thenCompose(statuses -> markTables(partition.group(), statuses, token, timeout)
-                        .thenCompose(marked -> verify(partition, statuses, fromMin, token, marked, timeout)));
+                        .thenCompose(marked -> verify(partition, statuses, fromMin, objects, token, marked, timeout)));
     }
 
     /** Returns whether the marker was committed. Without it, tables are comparable only if the replicas are idle. */
@@ -127,8 +129,7 @@ boolean comparable = sameStart && read.stream()
     private CompletableFuture<VerifyPartitionResponse> verify(
             PartitionImage partition,
             List<ReplicaStatus> statuses,
-            long fromMin,
-            long token,
+            long fromMin, ObjectScope objects, long token,
             boolean marked,
             Duration timeout) {
         List<ReplicaStatus> whole =
@@ -142,21 +143,34 @@ boolean comparable = sameStart && read.stream()
                 .setTableToken(token)
                 .setMarkerWaitMs(marked ? (int) MARKER_TIMEOUT.toMillis() : 0)
                 .build();
-        List<CompletableFuture<ReplicaVerification>> verified = new ArrayList<>();
+        // One replica checks the objects. The leader expects none that retention has deleted.
+Optional<ReplicaStatus> objectChecker = whole.stream()
+.filter(status -> objects != ObjectScope.NONE && status.getTier().getRemoteBytes() > 0)
+.max(Comparator.comparing((ReplicaStatus status) -> status.getRole().equals("LEADER")).thenComparingLong(ReplicaStatus::getCommitIndex));
+VerifyReplicaRequest withObjects = scope.toBuilder()
+.setObjectsTimeoutMs((int) Math.max(1, timeout.toMillis() * 9 / 10)) // leaves time to report what it has found
+.setReadObjects(objects == ObjectScope.CONTENTS)
+.build();
+List<CompletableFuture<ReplicaVerification>> verified = new ArrayList<>();
         for (ReplicaStatus status : statuses) {
             NodeId node = new NodeId(status.getNodeId());
             verified.add(
                     whole.contains(status)
-                            ? replicas.verify(node, partition.group(), scope, timeout)
+                            ? replicas.verify(node, partition.group(), objectChecker.equals(Optional.of(status)) ? withObjects : scope, timeout)
                                     .exceptionally(failure -> refused(ReplicaAdmin.unreachable(node, failure)))
                             : CompletableFuture.completedFuture(refused(status)));
         }
         return all(verified)
-                .thenApply(done -> VerifyPartitionResponse.newBuilder()
-                        .addAllReplicas(done)
-                        .setFromOffset(from)
-                        .setToOffset(to)
-                        .build());
+                .thenApply(done -> {
+VerifyPartitionResponse.Builder response = VerifyPartitionResponse.newBuilder().setFromOffset(from).setToOffset(to);
+for (ReplicaVerification replica : done) {
+if (replica.hasObjects()) {
+response.setObjects(replica.getObjects());
+}
+response.addReplicas(replica.toBuilder().clearObjects());
+}
+return response.build();
+});
     }
 
     private static long localStart(ReplicaStatus status) {

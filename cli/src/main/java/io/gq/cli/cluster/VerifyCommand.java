@@ -1,5 +1,6 @@
 package io.gq.cli.cluster;
 
+import io.gq.client.admin.ObjectVerification;
 import io.gq.cli.support.AdminCommand;
 import io.gq.cli.support.Amounts;
 import io.gq.cli.support.CommandHelp;
@@ -36,11 +37,12 @@ import picocli.CommandLine.Parameters;
                     + " computes a digest, which is compared with those of the other replicas. A damaged"
                     + " replica is then rebuilt from its peers. Exits with 1 if any check fails.",
             "The tables of the replicas (queues, job ids, delays, producers) are compared at the same log index.",
-            "With --data-dir, checks the directory of a stopped broker instead, without modifying it."
+            "The objects of a tiered topic must exist in the store with their sizes.",
+"With --data-dir, checks the directory of a stopped broker instead, without modifying it."
         })
 @CommandHelp(
         subject = Subject.RECOVERY,
-        examples = {"gq-admin verify logs", "gq-admin verify --data-dir data/broker1"})
+        examples = {"gq-admin verify logs", "gq-admin verify logs --read-objects --timeout 2h", "gq-admin verify --data-dir data/broker1"})
 public final class VerifyCommand extends AdminCommand {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -57,8 +59,10 @@ public final class VerifyCommand extends AdminCommand {
     @Nullable
     Integer partition;
 
-    @Option(
-            names = "--data-dir",
+    @Option(names = "--read-objects", description = "Also download every object of a tiered topic, on a broker, and verify its checksums. A long history needs a higher --timeout.")
+boolean readObjects;
+
+@Option(names = "--data-dir",
             paramLabel = "DIR",
             description = "Check this data directory of a stopped broker, without connecting to a cluster.")
     String dataDir = "";
@@ -74,7 +78,7 @@ public final class VerifyCommand extends AdminCommand {
                     + " needs the broker's libraries; run the command through bin/gq-admin");
         }
         List<PartitionVerification> verified = new ArrayList<>();
-        wanted(admin).forEach(p -> verified.add(admin.verify(p)));
+        wanted(admin).forEach(p -> verified.add(readObjects ? admin.verifyReadingObjects(p) : admin.verify(p)));
         boolean clean = verified.stream().allMatch(PartitionVerification::clean);
         reply(json(verified, clean), text(verified, clean));
         return clean ? ExitCodes.OK : ExitCodes.ERROR;
@@ -104,7 +108,7 @@ public final class VerifyCommand extends AdminCommand {
     }
 
     private static JsonObject json(PartitionVerification verified) {
-        return JsonObject.of("topic", verified.partition().topic())
+        JsonObject json = JsonObject.of("topic", verified.partition().topic())
                 .with("partition", verified.partition().partition())
                 .with("clean", verified.clean())
                 .with("equal", verified.equal())
@@ -116,6 +120,8 @@ public final class VerifyCommand extends AdminCommand {
                 .with(
                         "replicas",
                         verified.replicas().stream().map(VerifyCommand::json).toList());
+ObjectVerification objects = verified.objects();
+return objects == null ? json : json.with("objects", ObjectsText.json(objects));
     }
 
     private static JsonObject json(ReplicaVerification replica) {
@@ -153,7 +159,7 @@ public final class VerifyCommand extends AdminCommand {
                         result(p, r));
             }
         }
-        return table.text() + "\n" + notCompared(verified) + stillCompacting(verified)
+        return table.text() + "\n" + ObjectsText.text(verified) + notCompared(verified) + stillCompacting(verified)
                 + Amounts.count(verified.size(), "partition") + ", " + Amounts.count(replicas, "replica") + ": "
                 + (clean ? "all data is intact" : "verification FAILED") + "\n";
     }

@@ -1,5 +1,6 @@
 package io.gq.client.admin;
 
+import io.gq.proto.v1.ObjectCheck;
 import io.gq.proto.v1.TierInfo;
 import io.gq.core.service.TierState;
 import io.gq.client.internal.Errors;
@@ -80,9 +81,12 @@ info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.ge
                                 r.getDamageList(),
                                 r.getError(),
                                 r.getTableDigest(),
-                                r.getTableIndex()))
-                        .toList());
-    }
+                                r.getTableIndex())).toList(), answer.hasObjects() ? objects(answer.getObjects()) : null);
+}
+
+private static ObjectVerification objects(ObjectCheck check) {
+return new ObjectVerification(check.getObjects(), check.getBytes(), check.getRead(), check.getDamaged(), check.getDamageList(), check.getUncatalogued(), check.getError());
+}
 
     static ClusterDescription cluster(DescribeClusterResponse answer) {
         return new ClusterDescription(

@@ -1,5 +1,6 @@
 package io.gq.client.admin;
 
+import org.jspecify.annotations.Nullable;
 import io.gq.core.TopicPartition;
 import io.gq.core.doctor.ReplicaDigests;
 import java.util.List;
@@ -9,13 +10,19 @@ import java.util.List;
  *
  * @param fromOffset the start of the range covered by the digests, inclusive
  * @param toOffset the end of that range, exclusive
+ * @param objects null if the partition has no records in the object store, or the replica that checks them was not verified
  */
 public record PartitionVerification(
-        TopicPartition partition, long fromOffset, long toOffset, List<ReplicaVerification> replicas) {
+        TopicPartition partition, long fromOffset, long toOffset, List<ReplicaVerification> replicas, @Nullable ObjectVerification objects) {
 
     public PartitionVerification {
         replicas = List.copyOf(replicas);
-    }
+}
+
+/** Creates the result for a partition without objects. */
+public PartitionVerification(TopicPartition partition, long fromOffset, long toOffset, List<ReplicaVerification> replicas) {
+this(partition, fromOffset, toOffset, replicas, null);
+}
 
     /** Returns true if every replica reported a table digest, all at the same log index. */
     public boolean tablesCompared() {
@@ -47,8 +54,8 @@ public record PartitionVerification(
                 .toList();
     }
 
-    /** Returns true if every replica was verified, is intact and has the same digest. */
+    /** Returns true if every replica was verified, is intact and has the same digest, and all objects are intact. */
     public boolean clean() {
-        return equal() && replicas.stream().allMatch(ReplicaVerification::clean);
+        return equal() && replicas.stream().allMatch(ReplicaVerification::clean) && (objects == null || objects.clean());
     }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Verifies stored data, recovers partitions without a quorum, and finalizes upgrades. */
 record MaintenanceResource(Cluster cluster, Operations operations) {
 
-    private record Verification(@Nullable List<String> topics) {}
+    private record Verification(@Nullable List<String> topics, boolean readObjects) {}
 
     private record Recovery(boolean dryRun, boolean allowMissing, MaintenanceService.@Nullable Recovery approved) {}
 
@@ -53,7 +53,8 @@ record MaintenanceResource(Cluster cluster, Operations operations) {
     /** One partition at a time, because every replica reads all of its data. */
     private CompletableFuture<Response> verify(Request request) {
         Principal principal = request.principal();
-        List<String> names = request.body(Verification.class).topics();
+        Verification body = request.body(Verification.class);
+List<String> names = body.topics();
         Inputs.check(
                 names == null || !names.isEmpty(), "Name at least one topic, or omit topics to verify all of them.");
         cluster.backend().security().authorizer().check(principal, Operation.ALTER, Resource.CLUSTER);
@@ -73,14 +74,14 @@ record MaintenanceResource(Cluster cluster, Operations operations) {
                 names != null && names.size() == 1 ? names.get(0) : "cluster",
                 partitions.size(),
                 progress -> Async.repeat(() -> rest.hasNext() && !progress.cancelled()
-                        ? verify(principal, rest.next(), progress).thenApply(done -> true)
+                        ? verify(principal, rest.next(), body.readObjects(), progress).thenApply(done -> true)
                         : completedFuture(false))));
     }
 
     private CompletableFuture<Void> verify(
-            Principal principal, TopicPartition partition, Operations.Progress progress) {
+            Principal principal, TopicPartition partition, boolean readObjects, Operations.Progress progress) {
         return cluster.onWorker(
-                        Async.attempt(() -> service().verify(principal, partition.topic(), partition.partition())))
+                        Async.attempt(() -> service().verify(principal, partition.topic(), partition.partition(), readObjects)))
                 .exceptionally(failure -> {
                     Failures.tolerate(failure, ErrorCode.UNKNOWN_TOPIC); // it was deleted meanwhile
                     return List.of();

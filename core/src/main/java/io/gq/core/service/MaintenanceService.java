@@ -12,8 +12,12 @@ public interface MaintenanceService {
     /** Reports on this broker's machine. */
     CompletableFuture<Inspected> inspect(Principal principal);
 
-    /** Reads all replicas of a partition, and returns a sentence for each corruption, difference or unreadable replica. */
-    CompletableFuture<List<String>> verify(Principal principal, String topic, int partition);
+    /**
+ * Reads all replicas of a partition, and returns a sentence for each corruption, difference or unreadable replica or object.
+ *
+ * @param readObjects downloads the objects of a tiered partition, instead of only listing them
+ */
+    CompletableFuture<List<String>> verify(Principal principal, String topic, int partition, boolean readObjects);
 
     /**
      * Lets distrusted replicas vote again, which loses the records that none of the voters has. Safe to retry.

@@ -17,9 +17,22 @@ export const verify = () =>
     title: 'Verify data',
     about:
       'Every replica reads all its records from disk, one partition at a time, and the replicas are compared. A corrupt replica is rebuilt from its peers.',
-    fields: { topic: { label: 'Topic', placeholder: 'All topics' } },
-    command: ({ topic }) => cli('gq-admin verify', topic.trim() ? [topic.trim()] : []),
-    run: async ({ topic }) => watch(await api('post', '/verify', {}, topic.trim() ? { topics: [topic.trim()] } : {})),
+    fields: {
+      topic: { label: 'Topic', placeholder: 'All topics' },
+      objects: {
+        label: 'Tiered objects',
+        choices: [
+          ['', 'Check their presence and size'],
+          ['read', 'Download and check them'],
+        ],
+      },
+    },
+    command: ({ topic, objects }) =>
+      cli('gq-admin verify', topic.trim() ? [topic.trim()] : [], { 'read-objects': !!objects }),
+    async run({ topic, objects }) {
+      const topics = topic.trim() ? [topic.trim()] : undefined;
+      return watch(await api('post', '/verify', {}, { topics, read_objects: !!objects }));
+    },
   });
 
 /** @param {Api['Upgrade']} upgrade */
