@@ -1,14 +1,14 @@
 package io.gq.broker;
 
-import io.gq.partition.machine.TierStatus;
-import io.gq.broker.host.HostedPartition;
 import io.gq.broker.config.ReplicaBudget;
 import io.gq.broker.data.DiskGuard;
+import io.gq.broker.host.HostedPartition;
 import io.gq.broker.metrics.ByteRate;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
 import io.gq.controller.placement.BrokerLoad;
 import io.gq.core.NodeId;
+import io.gq.partition.machine.TierStatus;
 import io.gq.proto.v1.BrokerReport;
 import java.time.Duration;
 import java.util.HashMap;
@@ -119,12 +119,12 @@ final class NodeLoad {
         BrokerReport.Builder report =
                 BrokerReport.newBuilder().setFoundsAlone(runtime.config().foundsAlone());
         for (HostedPartition replica : state.hosted().all()) {
-report.putReplicaBytes(replica.id().toString(), replica.view().bytes());
-TierStatus tiers = replica.view().tierStatus();
-if (tiers.remoteBytes() > 0) {
-report.putTotalBytes(replica.id().toString(), tiers.totalBytes());
-}
-}
+            report.putReplicaBytes(replica.id().toString(), replica.view().bytes());
+            TierStatus tiers = replica.view().tierStatus();
+            if (tiers.remoteBytes() > 0) {
+                report.putTotalBytes(replica.id().toString(), tiers.totalBytes());
+            }
+        }
         return report.build();
     }
 }

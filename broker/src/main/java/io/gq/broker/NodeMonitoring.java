@@ -1,6 +1,5 @@
 package io.gq.broker;
 
-import io.gq.broker.tiering.TierGauges;
 import io.gq.broker.audit.AuditLog;
 import io.gq.broker.config.LoggingConfig;
 import io.gq.broker.config.PartitionJsonEncoder;
@@ -12,6 +11,7 @@ import io.gq.broker.metrics.ReplicationGauges;
 import io.gq.broker.metrics.TopicMeters;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
+import io.gq.broker.tiering.TierGauges;
 import io.gq.broker.tls.Certificates;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.Principal;
@@ -32,7 +32,7 @@ final class NodeMonitoring {
                 Map.of(),
                 runtime.audit()::dropped);
         new TopicMeters(state.hosted()).register(metrics);
-new TierGauges(state.hosted()).register(metrics);
+        new TierGauges(state.hosted()).register(metrics);
         new ReplicationGauges(runtime.node(), state.hosted(), state.images(), state.member(), state::heardLately)
                 .register(metrics);
         metrics.gauge(

@@ -55,7 +55,10 @@ public enum ErrorCode {
 
     // 1400: disks and replicas.
     DISK_FULL(1400, Kind.RETRIABLE, "free disk space or lower the retention; writes resume automatically"),
-    STORAGE_ERROR(1401, Kind.RETRIABLE, "check the broker's disk and log, or the object store if the message names an object"),
+    STORAGE_ERROR(
+            1401,
+            Kind.RETRIABLE,
+            "check the broker's disk and log, or the object store if the message names an object"),
     REPLICA_DAMAGED(1402, Kind.RETRIABLE, "the replica is being rebuilt from its peers; read from another replica"),
     DATA_DIR_IN_USE(1403, Kind.FATAL, "stop the other process or use another data_dir"),
     DATA_DIR_MISMATCH(1404, Kind.FATAL, "point the node at its own data directory"),

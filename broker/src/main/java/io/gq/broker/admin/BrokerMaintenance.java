@@ -1,7 +1,5 @@
 package io.gq.broker.admin;
 
-import java.util.stream.Stream;
-import io.gq.proto.v1.ObjectCheck;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.TopicPartition;
 import io.gq.core.doctor.Inspection;
@@ -11,6 +9,7 @@ import io.gq.core.service.MaintenanceService;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.FinalizeUpgradeRequest;
 import io.gq.proto.v1.InspectBrokerResponse;
+import io.gq.proto.v1.ObjectCheck;
 import io.gq.proto.v1.RecoverPartitionRequest;
 import io.gq.proto.v1.RecoverPartitionResponse;
 import io.gq.proto.v1.ReplicaStatus;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,7 @@ public record BrokerMaintenance(
         implements MaintenanceService {
 
     private static final int LEADER_WAIT_MS = 30_000;
-private static final int READ_OBJECTS_TIMEOUT_MS = 12 * 3_600_000;
+    private static final int READ_OBJECTS_TIMEOUT_MS = 12 * 3_600_000;
 
     @Override
     public CompletableFuture<Inspected> inspect(Principal principal) {
@@ -64,26 +64,35 @@ private static final int READ_OBJECTS_TIMEOUT_MS = 12 * 3_600_000;
                         .map(failed -> new Inspection.FailedConnection(
                                 failed.getNodeId(), failed.getListener(), failed.getAddress(), failed.getCause()))
                         .toList(),
-                report.getCorruptReplicasList(), report.getTieringFailedCount() == 0 ? null : new Inspection.TieringFailure(report.getTieringFailedList(), report.getTieringFailure()));
+                report.getCorruptReplicasList(),
+                report.getTieringFailedCount() == 0
+                        ? null
+                        : new Inspection.TieringFailure(report.getTieringFailedList(), report.getTieringFailure()));
     }
 
     @Override
-    public CompletableFuture<List<String>> verify(Principal principal, String topic, int partition, boolean readObjects) {
+    public CompletableFuture<List<String>> verify(
+            Principal principal, String topic, int partition, boolean readObjects) {
         new OperatorAccess(authorizer).read(principal);
         VerifyPartitionRequest request = VerifyPartitionRequest.newBuilder()
                 .setTopic(topic)
-                .setPartition(partition).setReadObjects(readObjects).setTimeoutMs(readObjects ? READ_OBJECTS_TIMEOUT_MS : 0).build();
+                .setPartition(partition)
+                .setReadObjects(readObjects)
+                .setTimeoutMs(readObjects ? READ_OBJECTS_TIMEOUT_MS : 0)
+                .build();
         return run(() -> operators.verification().verify(request))
-                .thenApply(response -> Stream.concat(problems(response.getReplicasList()).stream(), problems(response.getObjects()).stream()).toList());
-}
+                .thenApply(response -> Stream.concat(
+                                problems(response.getReplicasList()).stream(), problems(response.getObjects()).stream())
+                        .toList());
+    }
 
-private static List<String> problems(ObjectCheck objects) {
-List<String> problems = new ArrayList<>(objects.getDamageList());
-if (!objects.getError().isEmpty()) {
-problems.add("Not all objects were verified: " + objects.getError());
-}
-return problems;
-}
+    private static List<String> problems(ObjectCheck objects) {
+        List<String> problems = new ArrayList<>(objects.getDamageList());
+        if (!objects.getError().isEmpty()) {
+            problems.add("Not all objects were verified: " + objects.getError());
+        }
+        return problems;
+    }
 
     static List<String> problems(List<ReplicaVerification> replicas) {
         List<String> problems = new ArrayList<>();

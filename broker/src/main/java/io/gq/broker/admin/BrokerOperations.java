@@ -1,8 +1,5 @@
 package io.gq.broker.admin;
 
-import io.gq.proto.v1.TierInfo;
-import io.gq.partition.machine.TierStatus;
-import io.gq.core.service.TierState;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.metadata.ImageHolder;
@@ -18,10 +15,13 @@ import io.gq.core.service.OperationsService;
 import io.gq.core.service.OperationsService.Rates;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReplicaState;
+import io.gq.core.service.TierState;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.PartitionView;
+import io.gq.partition.machine.TierStatus;
 import io.gq.partition.state.transaction.OpenTransaction;
 import io.gq.proto.v1.ReplicaStatus;
+import io.gq.proto.v1.TierInfo;
 import io.gq.proto.v1.TransferLeaderRequest;
 import java.util.Comparator;
 import java.util.List;
@@ -95,12 +95,15 @@ public record BrokerOperations(
                 .filter(id -> authorizer.allows(principal, Operation.DESCRIBE, Resource.transactionalId(id)))
                 .orElse(null);
         TierStatus tiers = log.tierStatus();
-return new Log(
+        return new Log(
                 replica.name().partition(),
                 log.logStartOffset(),
                 stableOffset,
                 endOffset,
-                tiers.totalBytes(), log.bytes(), tiers.remoteBytes(), transactionalId);
+                tiers.totalBytes(),
+                log.bytes(),
+                tiers.remoteBytes(),
+                transactionalId);
     }
 
     @Override
@@ -132,13 +135,20 @@ return new Log(
                 status.getCatchingUp() ? -1 : status.getHighWatermark(),
                 status.getBytes(),
                 status.getDiskFull(),
-                status.getError(), status.hasTier() ? tier(status.getTier()) : null);
-}
+                status.getError(),
+                status.hasTier() ? tier(status.getTier()) : null);
+    }
 
-private static TierState tier(TierInfo info) {
-return new TierState(info.getLocalStartOffset(), info.getUploadedEndOffset(), info.getRemoteBytes(), info.getUploadLagBytes(), info.getTotalBytes(),
-info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.getHeldOffset()), info.getFailure());
-}
+    private static TierState tier(TierInfo info) {
+        return new TierState(
+                info.getLocalStartOffset(),
+                info.getUploadedEndOffset(),
+                info.getRemoteBytes(),
+                info.getUploadLagBytes(),
+                info.getTotalBytes(),
+                info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.getHeldOffset()),
+                info.getFailure());
+    }
 
     @Override
     public CompletableFuture<Void> transferLeader(

@@ -34,9 +34,13 @@ public final class PartitionVerification {
     private static final int ATTEMPTS = 3;
     private static final Set<String> WHOLE = Set.of("LEADER", "FOLLOWER", "CANDIDATE", "LEARNER");
 
-    private enum ObjectScope { NONE, LISTING, CONTENTS }
+    private enum ObjectScope {
+        NONE,
+        LISTING,
+        CONTENTS
+    }
 
-private final Router router;
+    private final Router router;
     private final ReplicaClient replicas;
     private final RandomGenerator random;
 
@@ -51,7 +55,8 @@ private final Router router;
         PartitionImage partition =
                 Router.partition(router.topic(TopicSpec.named(request.getTopic())), request.getPartition());
         Duration timeout = request.getTimeoutMs() == 0 ? TIMEOUT : Duration.ofMillis(request.getTimeoutMs());
-        return verifyComparably(partition, 0, request.getReadObjects() ? ObjectScope.CONTENTS : ObjectScope.LISTING, timeout, ATTEMPTS);
+        return verifyComparably(
+                partition, 0, request.getReadObjects() ? ObjectScope.CONTENTS : ObjectScope.LISTING, timeout, ATTEMPTS);
     }
 
     private CompletableFuture<VerifyPartitionResponse> verifyComparably(
@@ -65,16 +70,35 @@ private final Router router;
                     .max()
                     .orElse(0);
             // A replica that has evicted or deleted records since it reported its start left them out of its digest.
-long start = read.stream().mapToLong(ReplicaVerification::getStartOffset).max().orElse(0);
-boolean sameStart = start <= response.getFromOffset() || read.stream().map(ReplicaVerification::getDigest).distinct().count() == 1;
-boolean comparable = sameStart && read.stream()
-                    .allMatch(replica -> replica.getCleanTo() == cleanTo
-                            && (!replica.getCompacting() || response.getFromOffset() >= cleanTo));
+            long start = read.stream()
+                    .mapToLong(ReplicaVerification::getStartOffset)
+                    .max()
+                    .orElse(0);
+            boolean sameStart = start <= response.getFromOffset()
+                    || read.stream()
+                                    .map(ReplicaVerification::getDigest)
+                                    .distinct()
+                                    .count()
+                            == 1;
+            boolean comparable = sameStart
+                    && read.stream()
+                            .allMatch(replica -> replica.getCleanTo() == cleanTo
+                                    && (!replica.getCompacting() || response.getFromOffset() >= cleanTo));
             if (comparable) {
                 return CompletableFuture.completedFuture(response);
             }
             return attempts > 1
-                    ? verifyComparably(partition, sameStart ? cleanTo : Math.max(cleanTo, start), ObjectScope.NONE, timeout, attempts - 1).thenApply(again -> response.hasObjects() ? again.toBuilder().setObjects(response.getObjects()).build() : again)
+                    ? verifyComparably(
+                                    partition,
+                                    sameStart ? cleanTo : Math.max(cleanTo, start),
+                                    ObjectScope.NONE,
+                                    timeout,
+                                    attempts - 1)
+                            .thenApply(again -> response.hasObjects()
+                                    ? again.toBuilder()
+                                            .setObjects(response.getObjects())
+                                            .build()
+                                    : again)
                     : CompletableFuture.completedFuture(withoutDigests(response));
         });
     }
@@ -129,7 +153,9 @@ boolean comparable = sameStart && read.stream()
     private CompletableFuture<VerifyPartitionResponse> verify(
             PartitionImage partition,
             List<ReplicaStatus> statuses,
-            long fromMin, ObjectScope objects, long token,
+            long fromMin,
+            ObjectScope objects,
+            long token,
             boolean marked,
             Duration timeout) {
         List<ReplicaStatus> whole =
@@ -144,40 +170,48 @@ boolean comparable = sameStart && read.stream()
                 .setMarkerWaitMs(marked ? (int) MARKER_TIMEOUT.toMillis() : 0)
                 .build();
         // One replica checks the objects. The leader expects none that retention has deleted.
-Optional<ReplicaStatus> objectChecker = whole.stream()
-.filter(status -> objects != ObjectScope.NONE && status.getTier().getRemoteBytes() > 0)
-.max(Comparator.comparing((ReplicaStatus status) -> status.getRole().equals("LEADER")).thenComparingLong(ReplicaStatus::getCommitIndex));
-VerifyReplicaRequest withObjects = scope.toBuilder()
-.setObjectsTimeoutMs((int) Math.max(1, timeout.toMillis() * 9 / 10)) // leaves time to report what it has found
-.setReadObjects(objects == ObjectScope.CONTENTS)
-.build();
-List<CompletableFuture<ReplicaVerification>> verified = new ArrayList<>();
+        Optional<ReplicaStatus> objectChecker = whole.stream()
+                .filter(status ->
+                        objects != ObjectScope.NONE && status.getTier().getRemoteBytes() > 0)
+                .max(Comparator.comparing(
+                                (ReplicaStatus status) -> status.getRole().equals("LEADER"))
+                        .thenComparingLong(ReplicaStatus::getCommitIndex));
+        VerifyReplicaRequest withObjects = scope.toBuilder()
+                .setObjectsTimeoutMs(
+                        (int) Math.max(1, timeout.toMillis() * 9 / 10)) // leaves time to report what it has found
+                .setReadObjects(objects == ObjectScope.CONTENTS)
+                .build();
+        List<CompletableFuture<ReplicaVerification>> verified = new ArrayList<>();
         for (ReplicaStatus status : statuses) {
             NodeId node = new NodeId(status.getNodeId());
             verified.add(
                     whole.contains(status)
-                            ? replicas.verify(node, partition.group(), objectChecker.equals(Optional.of(status)) ? withObjects : scope, timeout)
+                            ? replicas.verify(
+                                            node,
+                                            partition.group(),
+                                            objectChecker.equals(Optional.of(status)) ? withObjects : scope,
+                                            timeout)
                                     .exceptionally(failure -> refused(ReplicaAdmin.unreachable(node, failure)))
                             : CompletableFuture.completedFuture(refused(status)));
         }
-        return all(verified)
-                .thenApply(done -> {
-VerifyPartitionResponse.Builder response = VerifyPartitionResponse.newBuilder().setFromOffset(from).setToOffset(to);
-for (ReplicaVerification replica : done) {
-if (replica.hasObjects()) {
-response.setObjects(replica.getObjects());
-}
-response.addReplicas(replica.toBuilder().clearObjects());
-}
-return response.build();
-});
+        return all(verified).thenApply(done -> {
+            VerifyPartitionResponse.Builder response =
+                    VerifyPartitionResponse.newBuilder().setFromOffset(from).setToOffset(to);
+            for (ReplicaVerification replica : done) {
+                if (replica.hasObjects()) {
+                    response.setObjects(replica.getObjects());
+                }
+                response.addReplicas(replica.toBuilder().clearObjects());
+            }
+            return response.build();
+        });
     }
 
     private static long localStart(ReplicaStatus status) {
-return status.hasTier() ? status.getTier().getLocalStartOffset() : status.getLogStartOffset();
-}
+        return status.hasTier() ? status.getTier().getLocalStartOffset() : status.getLogStartOffset();
+    }
 
-private static ReplicaVerification refused(ReplicaStatus status) {
+    private static ReplicaVerification refused(ReplicaStatus status) {
         return ReplicaVerification.newBuilder()
                 .setNodeId(status.getNodeId())
                 .setRole(status.getRole())

@@ -1,7 +1,5 @@
 package io.gq.broker.admin;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
@@ -14,6 +12,8 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
@@ -59,12 +59,12 @@ public record SelfInspection(
                         .sorted()
                         .toList());
         SortedMap<String, String> failures = new TreeMap<>();
-hosted.all().forEach(replica -> failures.put(replica.name().toString(), replica.tieringFailure()));
-failures.values().removeIf(String::isEmpty);
-if (!failures.isEmpty()) {
-report.addAllTieringFailed(failures.keySet()).setTieringFailure(failures.get(failures.firstKey()));
-}
-if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
+        hosted.all().forEach(replica -> failures.put(replica.name().toString(), replica.tieringFailure()));
+        failures.values().removeIf(String::isEmpty);
+        if (!failures.isEmpty()) {
+            report.addAllTieringFailed(failures.keySet()).setTieringFailure(failures.get(failures.firstKey()));
+        }
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             report.setFilesOpen(system.getOpenFileDescriptorCount()).setFilesMax(system.getMaxFileDescriptorCount());
         }
         return report;

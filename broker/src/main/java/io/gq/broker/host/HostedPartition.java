@@ -1,6 +1,5 @@
 package io.gq.broker.host;
 
-import io.gq.partition.machine.TieredLog;
 import io.gq.broker.scrub.ScrubTarget;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -29,6 +28,7 @@ import io.gq.partition.machine.LeadershipListener;
 import io.gq.partition.machine.PartitionExport;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.PartitionView;
+import io.gq.partition.machine.TieredLog;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.state.producer.ProducerState;
 import io.gq.partition.state.transaction.TransactionTable;
@@ -274,32 +274,34 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     }
 
     /** Whether the topic is tiered now. One that no longer is may still have objects. */
-public boolean uploads() {
-return machine.config().localRetention() != null;
-}
+    public boolean uploads() {
+        return machine.config().localRetention() != null;
+    }
 
-public TieredLog tiers() {
-return machine.tiers();
-}
+    public TieredLog tiers() {
+        return machine.tiers();
+    }
 
-/** The first committed offset that cannot be evicted, and what needs it. A queue or route that reads evicted records holds none. */
-public Optional<Map.Entry<RetentionHold, Long>> evictionHold() {
-return machine.readTables(() -> {
-long offset = machine.evictionHold(true);
-if (offset >= machine.highWatermark()) {
-return Optional.empty();
-}
-RetentionHold kind = machine.holds().entrySet().stream()
-.filter(hold -> hold.getValue() == offset)
-.map(Map.Entry::getKey)
-.findFirst()
-// Of queues and routes, holds() has only the slowest, which may be below the local start.
-.orElseGet(() -> machine.queues().firstHeldFrom(offset) == offset ? RetentionHold.QUEUE : RetentionHold.ROUTE);
-return Optional.of(Map.entry(kind, offset));
-});
-}
+    /** The first committed offset that cannot be evicted, and what needs it. A queue or route that reads evicted records holds none. */
+    public Optional<Map.Entry<RetentionHold, Long>> evictionHold() {
+        return machine.readTables(() -> {
+            long offset = machine.evictionHold(true);
+            if (offset >= machine.highWatermark()) {
+                return Optional.empty();
+            }
+            RetentionHold kind = machine.holds().entrySet().stream()
+                    .filter(hold -> hold.getValue() == offset)
+                    .map(Map.Entry::getKey)
+                    .findFirst()
+                    // Of queues and routes, holds() has only the slowest, which may be below the local start.
+                    .orElseGet(() -> machine.queues().firstHeldFrom(offset) == offset
+                            ? RetentionHold.QUEUE
+                            : RetentionHold.ROUTE);
+            return Optional.of(Map.entry(kind, offset));
+        });
+    }
 
-/** On the leader, why the partition uploads or deletes nothing; otherwise empty. */
+    /** On the leader, why the partition uploads or deletes nothing; otherwise empty. */
     public String tieringFailure() {
         return tieringFailure;
     }

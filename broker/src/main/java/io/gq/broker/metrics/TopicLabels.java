@@ -14,14 +14,14 @@ public final class TopicLabels {
 
     private static final int TOPICS_MAX = 1_000;
 
-private final int topicsMax;
+    private final int topicsMax;
     private final Set<String> labelled = new HashSet<>();
 
     public TopicLabels() {
-this(TOPICS_MAX);
-}
+        this(TOPICS_MAX);
+    }
 
-TopicLabels(int topicsMax) {
+    TopicLabels(int topicsMax) {
         this.topicsMax = topicsMax;
     }
 

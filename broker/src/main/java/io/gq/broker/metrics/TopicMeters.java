@@ -9,8 +9,6 @@ import java.util.stream.Collectors;
 /** Bytes per topic. Requests only add to a field of their replica; a scrape groups the fields by topic. */
 public final class TopicMeters {
 
-    
-
     private final HostedPartitions hosted;
     private final TopicLabels labels = new TopicLabels();
 

@@ -1,24 +1,24 @@
 package io.gq.broker.repair;
 
-import io.gq.partition.tier.TierMetrics;
-import java.util.Set;
-import io.gq.partition.tier.PartitionObjects;
-import java.util.Optional;
-import io.gq.proto.v1.ObjectCheck;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.function.LongSupplier;
-import java.util.List;
-import java.io.IOException;
-import java.util.HashMap;
-import io.gq.partition.tier.ExtentName;
-import io.gq.partition.tier.ExtentFooter;
-import io.gq.partition.tier.Extent;
-import io.gq.core.ErrorCode;
-import java.util.stream.Collectors;
 import io.gq.core.BrokerException;
-import java.util.function.BooleanSupplier;
+import io.gq.core.ErrorCode;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentFooter;
+import io.gq.partition.tier.ExtentName;
+import io.gq.partition.tier.PartitionObjects;
+import io.gq.partition.tier.TierMetrics;
+import io.gq.proto.v1.ObjectCheck;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a partition's catalogue with the object store. A listing has no order, so it is matched against one window of the catalogue at a
@@ -26,120 +26,127 @@ import java.util.ArrayList;
  */
 final class ObjectVerifier {
 
-static final int WINDOW_EXTENTS = 50_000;
+    static final int WINDOW_EXTENTS = 50_000;
 
-/** A read of the catalogue holds up the partition's entries. */
-private static final int PAGE_EXTENTS = 1_000;
+    /** A read of the catalogue holds up the partition's entries. */
+    private static final int PAGE_EXTENTS = 1_000;
 
-private static final int DAMAGE_MAX = 100;
+    private static final int DAMAGE_MAX = 100;
 
-/** The first extents that end after an offset. */
-interface Catalogue {
-List<Extent> from(long offset, int max);
-}
+    /** The first extents that end after an offset. */
+    interface Catalogue {
+        List<Extent> from(long offset, int max);
+    }
 
-private final Catalogue catalogue;
-private final PartitionObjects objects;
-private final LongSupplier logStart;
-private final BooleanSupplier timedOut;
-private final ObjectCheck.Builder result = ObjectCheck.newBuilder();
+    private final Catalogue catalogue;
+    private final PartitionObjects objects;
+    private final LongSupplier logStart;
+    private final BooleanSupplier timedOut;
+    private final ObjectCheck.Builder result = ObjectCheck.newBuilder();
 
-ObjectVerifier(Catalogue catalogue, PartitionObjects objects, LongSupplier logStart, BooleanSupplier timedOut) {
-this.catalogue = catalogue;
-this.objects = objects;
-this.logStart = logStart;
-this.timedOut = timedOut;
-}
+    ObjectVerifier(Catalogue catalogue, PartitionObjects objects, LongSupplier logStart, BooleanSupplier timedOut) {
+        this.catalogue = catalogue;
+        this.objects = objects;
+        this.logStart = logStart;
+        this.timedOut = timedOut;
+    }
 
-/** @param read also verifies the checksum of every chunk */
-ObjectCheck run(boolean read, int windowExtents) {
-result.setRead(read);
-try {
-long from = 0;
-while (from < Long.MAX_VALUE) {
-List<Extent> window = window(from, windowExtents);
-long to = window.size() < windowExtents ? Long.MAX_VALUE : window.get(window.size() - 1).endOffset();
-Map<ExtentName, Long> sizes = list(window, from, to);
-window.forEach(extent -> check(extent, sizes.get(extent.name())));
-from = to;
-}
-} catch (BrokerException e) {
-result.setError(String.valueOf(e.getMessage()));
-}
-return result.build();
-}
+    /** @param read also verifies the checksum of every chunk */
+    ObjectCheck run(boolean read, int windowExtents) {
+        result.setRead(read);
+        try {
+            long from = 0;
+            while (from < Long.MAX_VALUE) {
+                List<Extent> window = window(from, windowExtents);
+                long to = window.size() < windowExtents
+                        ? Long.MAX_VALUE
+                        : window.get(window.size() - 1).endOffset();
+                Map<ExtentName, Long> sizes = list(window, from, to);
+                window.forEach(extent -> check(extent, sizes.get(extent.name())));
+                from = to;
+            }
+        } catch (BrokerException e) {
+            result.setError(String.valueOf(e.getMessage()));
+        }
+        return result.build();
+    }
 
-private List<Extent> window(long from, int extentsMax) {
-List<Extent> window = new ArrayList<>();
-List<Extent> page;
-do {
-long next = window.isEmpty() ? from : window.get(window.size() - 1).endOffset();
-page = catalogue.from(next, Math.min(PAGE_EXTENTS, extentsMax - window.size()));
-window.addAll(page);
-} while (!page.isEmpty() && window.size() < extentsMax);
-return window;
-}
+    private List<Extent> window(long from, int extentsMax) {
+        List<Extent> window = new ArrayList<>();
+        List<Extent> page;
+        do {
+            long next = window.isEmpty() ? from : window.get(window.size() - 1).endOffset();
+            page = catalogue.from(next, Math.min(PAGE_EXTENTS, extentsMax - window.size()));
+            window.addAll(page);
+        } while (!page.isEmpty() && window.size() < extentsMax);
+        return window;
+    }
 
-/** Returns the sizes of the window's objects, and counts the others that start in its range. */
-private Map<ExtentName, Long> list(List<Extent> window, long from, long to) {
-Set<ExtentName> wanted = window.stream().map(Extent::name).collect(Collectors.toSet());
-Map<ExtentName, Long> sizes = new HashMap<>();
-objects.list((name, bytes) -> {
-if (wanted.contains(name)) {
-sizes.put(name, bytes);
-} else if (from <= name.firstOffset() && name.firstOffset() < to && !isCatalogued(name)) {
-result.setUncatalogued(result.getUncatalogued() + 1);
-}
-});
-return sizes;
-}
+    /** Returns the sizes of the window's objects, and counts the others that start in its range. */
+    private Map<ExtentName, Long> list(List<Extent> window, long from, long to) {
+        Set<ExtentName> wanted = window.stream().map(Extent::name).collect(Collectors.toSet());
+        Map<ExtentName, Long> sizes = new HashMap<>();
+        objects.list((name, bytes) -> {
+            if (wanted.contains(name)) {
+                sizes.put(name, bytes);
+            } else if (from <= name.firstOffset() && name.firstOffset() < to && !isCatalogued(name)) {
+                result.setUncatalogued(result.getUncatalogued() + 1);
+            }
+        });
+        return sizes;
+    }
 
-private boolean isCatalogued(ExtentName name) {
-return catalogue.from(name.firstOffset(), 1).stream().anyMatch(extent -> extent.name().equals(name));
-}
+    private boolean isCatalogued(ExtentName name) {
+        return catalogue.from(name.firstOffset(), 1).stream()
+                .anyMatch(extent -> extent.name().equals(name));
+    }
 
-private void check(Extent extent, @Nullable Long listedBytes) {
-if (timedOut.getAsBoolean()) {
-throw new BrokerException(ErrorCode.TIMEOUT, "The time limit was reached at offset " + extent.firstOffset() + ".");
-}
-if (isExpired(extent)) {
-return;
-}
-Optional<String> damage = damage(extent, listedBytes);
-if (isExpired(extent)) {
-return; // its object may have been deleted during the check
-}
-result.setObjects(result.getObjects() + 1).setBytes(result.getBytes() + extent.objectBytes());
-damage.ifPresent(sentence -> {
-result.setDamaged(result.getDamaged() + 1);
-if (result.getDamageCount() < DAMAGE_MAX) {
-result.addDamage(sentence + " It holds offsets " + extent.firstOffset() + " to " + (extent.endOffset() - 1) + ".");
-}
-});
-}
+    private void check(Extent extent, @Nullable Long listedBytes) {
+        if (timedOut.getAsBoolean()) {
+            throw new BrokerException(
+                    ErrorCode.TIMEOUT, "The time limit was reached at offset " + extent.firstOffset() + ".");
+        }
+        if (isExpired(extent)) {
+            return;
+        }
+        Optional<String> damage = damage(extent, listedBytes);
+        if (isExpired(extent)) {
+            return; // its object may have been deleted during the check
+        }
+        result.setObjects(result.getObjects() + 1).setBytes(result.getBytes() + extent.objectBytes());
+        damage.ifPresent(sentence -> {
+            result.setDamaged(result.getDamaged() + 1);
+            if (result.getDamageCount() < DAMAGE_MAX) {
+                result.addDamage(sentence + " It holds offsets " + extent.firstOffset() + " to "
+                        + (extent.endOffset() - 1) + ".");
+            }
+        });
+    }
 
-private boolean isExpired(Extent extent) {
-return extent.endOffset() <= logStart.getAsLong();
-}
+    private boolean isExpired(Extent extent) {
+        return extent.endOffset() <= logStart.getAsLong();
+    }
 
-private Optional<String> damage(Extent extent, @Nullable Long listedBytes) {
-if (listedBytes == null || listedBytes != extent.objectBytes()) {
-objects.metrics().failed(TierMetrics.Operation.READ);
-return Optional.of("The object " + objects.locationOf(extent.name())
-+ (listedBytes == null ? " is missing." : " has " + listedBytes + " bytes instead of " + extent.objectBytes() + "."));
-}
-try {
-if (result.getRead()) {
-for (ExtentFooter.Chunk chunk : objects.footer(extent).chunks()) {
-var unused = objects.batches(extent, chunk);
-}
-}
-return Optional.empty();
-} catch (BrokerException e) {
-if (e.getCause() instanceof IOException) {
-throw e; // a failure of the store says nothing about the object
-}
-return Optional.of(String.valueOf(e.getMessage()));
-}
-}
+    private Optional<String> damage(Extent extent, @Nullable Long listedBytes) {
+        if (listedBytes == null || listedBytes != extent.objectBytes()) {
+            objects.metrics().failed(TierMetrics.Operation.READ);
+            return Optional.of("The object " + objects.locationOf(extent.name())
+                    + (listedBytes == null
+                            ? " is missing."
+                            : " has " + listedBytes + " bytes instead of " + extent.objectBytes() + "."));
+        }
+        try {
+            if (result.getRead()) {
+                for (ExtentFooter.Chunk chunk : objects.footer(extent).chunks()) {
+                    var unused = objects.batches(extent, chunk);
+                }
+            }
+            return Optional.empty();
+        } catch (BrokerException e) {
+            if (e.getCause() instanceof IOException) {
+                throw e; // a failure of the store says nothing about the object
+            }
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
 }

@@ -1,9 +1,5 @@
 package io.gq.broker.repair;
 
-import io.gq.partition.machine.TieredLog;
-import io.gq.proto.v1.ObjectCheck;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.gq.broker.host.HostedPartition;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -14,14 +10,18 @@ import io.gq.core.time.Waits;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.LogVerdict;
 import io.gq.partition.machine.TableVerification;
+import io.gq.partition.machine.TieredLog;
 import io.gq.proto.v1.MarkTablesRequest;
+import io.gq.proto.v1.ObjectCheck;
 import io.gq.proto.v1.ReplicaVerification;
 import io.gq.proto.v1.VerifyReplicaRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,22 +62,36 @@ public final class ReplicaVerifier {
 
     public CompletableFuture<ReplicaVerification> verify(HostedPartition partition, VerifyReplicaRequest request) {
         AtomicBoolean timedOut = new AtomicBoolean();
-Scheduler.Cancellable timer = request.getObjectsTimeoutMs() == 0 ? () -> {} : scheduler.after(Duration.ofMillis(request.getObjectsTimeoutMs()), () -> timedOut.set(true));
-return CompletableFuture.supplyAsync(() -> {
-ReplicaVerification.Builder result = verifyTables(partition, request).mergeFrom(verifyLog(partition, request.getFromOffset(), request.getToOffset()));
-if (request.getObjectsTimeoutMs() > 0) {
-result.setObjects(verifyObjects(partition, request.getReadObjects(), timedOut::get));
-}
-return result.build();
-}, executor).whenComplete((result, failure) -> timer.cancel());
-}
+        Scheduler.Cancellable timer = request.getObjectsTimeoutMs() == 0
+                ? () -> {}
+                : scheduler.after(Duration.ofMillis(request.getObjectsTimeoutMs()), () -> timedOut.set(true));
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            ReplicaVerification.Builder result = verifyTables(partition, request)
+                                    .mergeFrom(verifyLog(partition, request.getFromOffset(), request.getToOffset()));
+                            if (request.getObjectsTimeoutMs() > 0) {
+                                result.setObjects(verifyObjects(partition, request.getReadObjects(), timedOut::get));
+                            }
+                            return result.build();
+                        },
+                        executor)
+                .whenComplete((result, failure) -> timer.cancel());
+    }
 
-private static ObjectCheck verifyObjects(HostedPartition partition, boolean read, BooleanSupplier timedOut) {
-TieredLog tiers = partition.tiers();
-ObjectCheck check = new ObjectVerifier(tiers.catalogue()::from, tiers.objects(), partition.view()::logStartOffset, timedOut).run(read, ObjectVerifier.WINDOW_EXTENTS);
-LOG.info("verified objects partition={} objects={} read={} damaged={} error=\"{}\"", partition.name(), check.getObjects(), read, check.getDamaged(), check.getError());
-return check;
-}
+    private static ObjectCheck verifyObjects(HostedPartition partition, boolean read, BooleanSupplier timedOut) {
+        TieredLog tiers = partition.tiers();
+        ObjectCheck check = new ObjectVerifier(
+                        tiers.catalogue()::from, tiers.objects(), partition.view()::logStartOffset, timedOut)
+                .run(read, ObjectVerifier.WINDOW_EXTENTS);
+        LOG.info(
+                "verified objects partition={} objects={} read={} damaged={} error=\"{}\"",
+                partition.name(),
+                check.getObjects(),
+                read,
+                check.getDamaged(),
+                check.getError());
+        return check;
+    }
 
     private ReplicaVerification.Builder verifyTables(HostedPartition partition, VerifyReplicaRequest request) {
         ReplicaVerification.Builder result = ReplicaVerification.newBuilder();

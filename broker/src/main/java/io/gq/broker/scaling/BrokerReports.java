@@ -1,7 +1,5 @@
 package io.gq.broker.scaling;
 
-import java.util.HashMap;
-import java.util.function.Function;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
@@ -9,10 +7,12 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.proto.v1.BrokerReport;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -36,24 +36,26 @@ public final class BrokerReports {
     }
 
     /** The size on disk of each partition's largest replica among the brokers that respond. */
-public CompletableFuture<Map<GroupId, Long>> sizes(ClusterImage image) {
-return largest(image, BrokerReport::getReplicaBytesMap);
-}
+    public CompletableFuture<Map<GroupId, Long>> sizes(ClusterImage image) {
+        return largest(image, BrokerReport::getReplicaBytesMap);
+    }
 
-/** Like {@link #sizes}, but includes the records that are only in the object store. */
-public CompletableFuture<Map<GroupId, Long>> totalSizes(ClusterImage image) {
-return largest(image, report -> {
-Map<String, Long> bytes = new HashMap<>(report.getReplicaBytesMap());
-bytes.putAll(report.getTotalBytesMap());
-return bytes;
-});
-}
+    /** Like {@link #sizes}, but includes the records that are only in the object store. */
+    public CompletableFuture<Map<GroupId, Long>> totalSizes(ClusterImage image) {
+        return largest(image, report -> {
+            Map<String, Long> bytes = new HashMap<>(report.getReplicaBytesMap());
+            bytes.putAll(report.getTotalBytesMap());
+            return bytes;
+        });
+    }
 
-private CompletableFuture<Map<GroupId, Long>> largest(ClusterImage image, Function<BrokerReport, Map<String, Long>> reported) {
+    private CompletableFuture<Map<GroupId, Long>> largest(
+            ClusterImage image, Function<BrokerReport, Map<String, Long>> reported) {
         Map<GroupId, Long> sizes = new ConcurrentHashMap<>();
         return CompletableFuture.allOf(reachable(image).stream()
                         .map(node -> of(node).exceptionally(failure -> BrokerReport.getDefaultInstance())
-                                .thenAccept(report -> reported.apply(report).forEach(
+                                .thenAccept(report -> reported.apply(report)
+                                        .forEach(
                                                 (group, bytes) -> sizes.merge(GroupId.parse(group), bytes, Math::max))))
                         .toArray(CompletableFuture[]::new))
                 .thenApply(done -> sizes);

@@ -1,8 +1,5 @@
 package io.gq.broker.service;
 
-import io.gq.proto.v1.TierInfo;
-import io.gq.partition.machine.TierStatus;
-import java.util.Locale;
 import io.gq.broker.host.CatchUp;
 import io.gq.broker.host.ControllerHost;
 import io.gq.broker.host.HostedPartition;
@@ -24,10 +21,12 @@ import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.leader.delay.Firings;
 import io.gq.partition.machine.PartitionDigest;
 import io.gq.partition.machine.PartitionView;
+import io.gq.partition.machine.TierStatus;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
+import io.gq.proto.v1.TierInfo;
 import io.gq.proto.v1.VerifyReplicaRequest;
 import io.gq.raft.GroupHost;
 import io.gq.raft.GroupReplica;
@@ -36,6 +35,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -166,7 +166,7 @@ public final class NodeReplicas implements Replicas {
                     .setMoveSentBytes(replica.moveSentBytes())
                     .setBytes(view.bytes());
             tier(partition.get()).ifPresent(answer::setTier);
-if (withDigest) {
+            if (withDigest) {
                 PartitionDigest digest = view.digest();
                 answer.setDigest(digest.startOffset() + "-" + digest.endOffset() + ":" + digest.sha256());
             }
@@ -175,25 +175,28 @@ if (withDigest) {
     }
 
     private static Optional<TierInfo> tier(HostedPartition partition) {
-TierStatus status = partition.view().tierStatus();
-if (!partition.uploads() && status.remoteBytes() == 0) {
-return Optional.empty();
-}
-TierInfo.Builder info = TierInfo.newBuilder()
-.setLocalStartOffset(status.localStartOffset())
-.setUploadedEndOffset(status.uploadedEndOffset())
-.setRemoteBytes(status.remoteBytes())
-.setTotalBytes(status.totalBytes())
-.setFailure(partition.tieringFailure());
-if (partition.uploads()) {
-info.setUploadLagBytes(status.pendingBytes());
-partition.evictionHold().ifPresent(hold -> info.setHeldBy(hold.getKey().name().toLowerCase(Locale.ROOT)).setHeldOffset(hold.getValue()));
-}
-return Optional.of(info.build());
-}
+        TierStatus status = partition.view().tierStatus();
+        if (!partition.uploads() && status.remoteBytes() == 0) {
+            return Optional.empty();
+        }
+        TierInfo.Builder info = TierInfo.newBuilder()
+                .setLocalStartOffset(status.localStartOffset())
+                .setUploadedEndOffset(status.uploadedEndOffset())
+                .setRemoteBytes(status.remoteBytes())
+                .setTotalBytes(status.totalBytes())
+                .setFailure(partition.tieringFailure());
+        if (partition.uploads()) {
+            info.setUploadLagBytes(status.pendingBytes());
+            partition
+                    .evictionHold()
+                    .ifPresent(hold -> info.setHeldBy(hold.getKey().name().toLowerCase(Locale.ROOT))
+                            .setHeldOffset(hold.getValue()));
+        }
+        return Optional.of(info.build());
+    }
 
-@Override
-public CompletableFuture<ReplicaVerification> verify(GroupId group, VerifyReplicaRequest request) {
+    @Override
+    public CompletableFuture<ReplicaVerification> verify(GroupId group, VerifyReplicaRequest request) {
         return verifier.verify(serving(group), request);
     }
 

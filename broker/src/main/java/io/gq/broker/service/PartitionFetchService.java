@@ -1,7 +1,5 @@
 package io.gq.broker.service;
 
-import io.gq.partition.machine.TierStatus;
-import io.gq.core.service.FetchService.At;
 import io.gq.broker.host.CatchUp;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.wire.ErrorMapping;
@@ -21,6 +19,7 @@ import io.gq.core.service.TopicSpec;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.machine.PartitionView;
+import io.gq.partition.machine.TierStatus;
 import io.gq.partition.tier.NotLocalException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -198,17 +197,24 @@ public final class PartitionFetchService implements FetchService {
             return new Listed(replica.view().logStartOffset(), -1, leadership.term(), null);
         }
         if (at instanceof At.EarliestLocal) {
-return new Listed(replica.view().localStartOffset(), -1, leadership.term(), null);
-}
-if (at instanceof At.LatestTiered) {
-TierStatus tiers = replica.view().tierStatus();
-return new Listed(tiers.remoteBytes() > 0 ? tiers.uploadedEndOffset() - 1 : -1, -1, leadership.term(), null);
-}
-if (at instanceof At.EarliestPendingUpload) {
-return new Listed(replica.uploads() ? replica.view().tierStatus().uploadedEndOffset() : -1, -1, leadership.term(), null);
-}
-long end = isolation == Isolation.READ_COMMITTED ? replica.view().lastStableOffset() : replica.view().highWatermark();
-if (at instanceof At.Latest) {
+            return new Listed(replica.view().localStartOffset(), -1, leadership.term(), null);
+        }
+        if (at instanceof At.LatestTiered) {
+            TierStatus tiers = replica.view().tierStatus();
+            return new Listed(
+                    tiers.remoteBytes() > 0 ? tiers.uploadedEndOffset() - 1 : -1, -1, leadership.term(), null);
+        }
+        if (at instanceof At.EarliestPendingUpload) {
+            return new Listed(
+                    replica.uploads() ? replica.view().tierStatus().uploadedEndOffset() : -1,
+                    -1,
+                    leadership.term(),
+                    null);
+        }
+        long end = isolation == Isolation.READ_COMMITTED
+                ? replica.view().lastStableOffset()
+                : replica.view().highWatermark();
+        if (at instanceof At.Latest) {
             return new Listed(end, -1, leadership.term(), null);
         }
         if (at instanceof At.TermEnd wanted) {

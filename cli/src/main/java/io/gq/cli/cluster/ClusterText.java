@@ -146,7 +146,9 @@ final class ClusterText {
                                 replica.logStartOffset(),
                                 replica.highWatermark(),
                                 replica.bytes(),
-                                replica.diskFull(), replica.error(), replica.tier()))
+                                replica.diskFull(),
+                                replica.error(),
+                                replica.tier()))
                         .toList());
     }
 }

@@ -1,6 +1,5 @@
 package io.gq.cli.cluster;
 
-import io.gq.client.admin.ObjectVerification;
 import io.gq.cli.support.AdminCommand;
 import io.gq.cli.support.Amounts;
 import io.gq.cli.support.CommandHelp;
@@ -12,6 +11,7 @@ import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
+import io.gq.client.admin.ObjectVerification;
 import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.PartitionVerification;
 import io.gq.client.admin.ReplicaVerification;
@@ -38,11 +38,15 @@ import picocli.CommandLine.Parameters;
                     + " replica is then rebuilt from its peers. Exits with 1 if any check fails.",
             "The tables of the replicas (queues, job ids, delays, producers) are compared at the same log index.",
             "The objects of a tiered topic must exist in the store with their sizes.",
-"With --data-dir, checks the directory of a stopped broker instead, without modifying it."
+            "With --data-dir, checks the directory of a stopped broker instead, without modifying it."
         })
 @CommandHelp(
         subject = Subject.RECOVERY,
-        examples = {"gq-admin verify logs", "gq-admin verify logs --read-objects --timeout 2h", "gq-admin verify --data-dir data/broker1"})
+        examples = {
+            "gq-admin verify logs",
+            "gq-admin verify logs --read-objects --timeout 2h",
+            "gq-admin verify --data-dir data/broker1"
+        })
 public final class VerifyCommand extends AdminCommand {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -59,10 +63,14 @@ public final class VerifyCommand extends AdminCommand {
     @Nullable
     Integer partition;
 
-    @Option(names = "--read-objects", description = "Also download every object of a tiered topic, on a broker, and verify its checksums. A long history needs a higher --timeout.")
-boolean readObjects;
+    @Option(
+            names = "--read-objects",
+            description =
+                    "Also download every object of a tiered topic, on a broker, and verify its checksums. A long history needs a higher --timeout.")
+    boolean readObjects;
 
-@Option(names = "--data-dir",
+    @Option(
+            names = "--data-dir",
             paramLabel = "DIR",
             description = "Check this data directory of a stopped broker, without connecting to a cluster.")
     String dataDir = "";
@@ -120,8 +128,8 @@ boolean readObjects;
                 .with(
                         "replicas",
                         verified.replicas().stream().map(VerifyCommand::json).toList());
-ObjectVerification objects = verified.objects();
-return objects == null ? json : json.with("objects", ObjectsText.json(objects));
+        ObjectVerification objects = verified.objects();
+        return objects == null ? json : json.with("objects", ObjectsText.json(objects));
     }
 
     private static JsonObject json(ReplicaVerification replica) {

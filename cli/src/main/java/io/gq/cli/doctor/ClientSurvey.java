@@ -119,7 +119,7 @@ final class ClientSurvey {
 
     private static Inspection inspection(BrokerInspection report) {
         BrokerInspection.Disk disk = report.disk();
-BrokerInspection.TieringFailure tiering = report.tiering();
+        BrokerInspection.TieringFailure tiering = report.tiering();
         return new Inspection(
                 report.node(),
                 new Inspection.ClockOffset(
@@ -134,7 +134,8 @@ BrokerInspection.TieringFailure tiering = report.tiering();
                         .map(failed -> new Inspection.FailedConnection(
                                 failed.node(), failed.listener(), failed.address(), failed.cause()))
                         .toList(),
-                report.corruptReplicas(), tiering == null ? null : new Inspection.TieringFailure(tiering.partitions(), tiering.cause()));
+                report.corruptReplicas(),
+                tiering == null ? null : new Inspection.TieringFailure(tiering.partitions(), tiering.cause()));
     }
 
     /** Before 0.3.0, a full disk shows only in the status of a replica. */

@@ -1,8 +1,8 @@
 package io.gq.cli.mirror;
 
-import io.gq.core.service.TieringSettings;
 import io.gq.client.admin.TopicDescription;
 import io.gq.core.record.RecordBatch;
+import io.gq.core.service.TieringSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -68,13 +68,16 @@ record CopySettings(Map<String, String> source, Overrides overrides) {
     List<String> differences(TopicDescription copy) {
         List<String> differences = new ArrayList<>();
         boolean untiered = TieringSettings.isTiered(source) && !TieringSettings.isTiered(copy.config());
-if (untiered) {
-differences.add("The source is tiered and the copy is not, so the brokers' disks must hold all of its records."
-+ (overrides.config().containsKey(TieringSettings.TIERED) ? "" : " Tiering needs tiering.location on the brokers."));
-}
-new TreeMap<>(source).forEach((key, original) -> {
-String actual = copy.config().getOrDefault(key, original);
-if (actual.equals(original) || (untiered && TieringSettings.ALL.contains(key))) {
+        if (untiered) {
+            differences.add(
+                    "The source is tiered and the copy is not, so the brokers' disks must hold all of its records."
+                            + (overrides.config().containsKey(TieringSettings.TIERED)
+                                    ? ""
+                                    : " Tiering needs tiering.location on the brokers."));
+        }
+        new TreeMap<>(source).forEach((key, original) -> {
+            String actual = copy.config().getOrDefault(key, original);
+            if (actual.equals(original) || (untiered && TieringSettings.ALL.contains(key))) {
                 return;
             }
             boolean overridden = overrides.config().containsKey(key);

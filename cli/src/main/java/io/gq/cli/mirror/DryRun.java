@@ -1,7 +1,5 @@
 package io.gq.cli.mirror;
 
-import java.util.Deque;
-import java.util.ArrayDeque;
 import io.gq.client.GqException;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.group.GroupSummary;
@@ -12,7 +10,9 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordLimits;
 import io.gq.core.source.SourceCluster;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -97,20 +97,24 @@ final class DryRun {
     /** Validates the topics together, because each may fit a limit that their sum exceeds. */
     private Map<String, ValidatedLoad> validate(List<TopicPlan> pending) {
         List<Deque<SettingsChange>> attempts = pending.stream()
-.<Deque<SettingsChange>>map(plan -> new ArrayDeque<>(targets.change(plan.sourceTopic(), plan.target()).attempts())).toList();
-List<ValidatedLoad> results;
-boolean again;
-do {
-results = validate(pending, attempts.stream().map(Deque::getFirst).toList());
-again = false;
-for (int i = 0; i < pending.size(); i++) {
-GqException error = results.get(i).error();
-if (error != null && error.code() == ErrorCode.INVALID_CONFIG && attempts.get(i).size() > 1) {
-attempts.get(i).removeFirst();
-again = true;
-}
-}
-} while (again);
+                .<Deque<SettingsChange>>map(plan -> new ArrayDeque<>(
+                        targets.change(plan.sourceTopic(), plan.target()).attempts()))
+                .toList();
+        List<ValidatedLoad> results;
+        boolean again;
+        do {
+            results = validate(pending, attempts.stream().map(Deque::getFirst).toList());
+            again = false;
+            for (int i = 0; i < pending.size(); i++) {
+                GqException error = results.get(i).error();
+                if (error != null
+                        && error.code() == ErrorCode.INVALID_CONFIG
+                        && attempts.get(i).size() > 1) {
+                    attempts.get(i).removeFirst();
+                    again = true;
+                }
+            }
+        } while (again);
         Map<String, ValidatedLoad> byName = new LinkedHashMap<>();
         for (int i = 0; i < pending.size(); i++) {
             byName.put(pending.get(i).name(), results.get(i));

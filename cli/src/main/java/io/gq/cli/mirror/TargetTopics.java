@@ -107,7 +107,7 @@ final class TargetTopics {
             Map<String, String> before = last.map(CopySettings::wanted).orElse(Map.of());
             before.keySet().stream()
                     .filter(key -> !set.containsKey(key) && !key.equals(CopySettings.DURABILITY))
-.filter(target.config()::containsKey)
+                    .filter(target.config()::containsKey)
                     .forEach(unset::add);
             if (optionsUnknown(target)) {
                 set.clear();

@@ -1,6 +1,5 @@
 package io.gq.cli.restore;
 
-import io.gq.core.service.TieringSettings;
 import io.gq.cli.restore.RestorePlan.Action;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
@@ -13,6 +12,7 @@ import io.gq.client.load.PlannedLoad;
 import io.gq.client.load.ValidatedLoad;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupSettings;
+import io.gq.core.service.TieringSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -128,8 +128,10 @@ final class PlanValidation {
             }
         }
         if (first != null) {
-            boolean tiered = topics.stream().anyMatch(topic -> topic.name().equals(rejected.get(0)) && TieringSettings.isTiered(topic.target().config()));
-throw rejection(rejected, first, tiered);
+            boolean tiered = topics.stream()
+                    .anyMatch(topic -> topic.name().equals(rejected.get(0))
+                            && TieringSettings.isTiered(topic.target().config()));
+            throw rejection(rejected, first, tiered);
         }
         return effective;
     }
@@ -152,8 +154,8 @@ throw rejection(rejected, first, tiered);
         boolean exists = topic.action() != Action.CREATE;
         boolean pending = topic.action() != Action.NONE;
         NewTopic target = topic.target();
-Map<String, String> given = new HashMap<>(scope.config);
-given.keySet().retainAll(target.config().keySet());
+        Map<String, String> given = new HashMap<>(scope.config);
+        given.keySet().retainAll(target.config().keySet());
         return new PlannedLoad(
                 exists ? new NewTopic(target.name(), target.partitions(), target.replicas(), given) : target,
                 exists,
@@ -209,7 +211,8 @@ given.keySet().retainAll(target.config().keySet());
                 "Topic " + topics.get(0) + " cannot be restored: " + reason + (reason.endsWith(".") ? "" : ".")
                         + others,
                 (first.code() == ErrorCode.INVALID_CONFIG
-                                ? "replace the setting with --config KEY=VALUE" + (tiered ? ", such as --config tiered=false" : "")
+                                ? "replace the setting with --config KEY=VALUE"
+                                        + (tiered ? ", such as --config tiered=false" : "")
                                 : first.hint())
                         + "; or leave the topic out with --exclude");
     }

@@ -1,7 +1,5 @@
 package io.gq.cli.restore;
 
-import io.gq.core.service.TieringSettings;
-import io.gq.core.Feature;
 import io.gq.cli.restore.RestorePlan.Action;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.Amounts;
@@ -11,8 +9,10 @@ import io.gq.client.admin.NewTopic;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.load.BackupMetadata;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.NameGlobs;
 import io.gq.core.TopicName;
+import io.gq.core.service.TieringSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -186,9 +186,9 @@ final class RestorePlanner {
                 .toList();
         Map<String, String> config = new HashMap<>(settings.config());
         config.putAll(scope.config);
-if (cluster.featureLevel() < Feature.TIERING.level() && !TieringSettings.isTiered(config)) {
-config.keySet().removeAll(TieringSettings.ALL);
-}
+        if (cluster.featureLevel() < Feature.TIERING.level() && !TieringSettings.isTiered(config)) {
+            config.keySet().removeAll(TieringSettings.ALL);
+        }
         return new RestorePlan.Topic(
                 saved,
                 new NewTopic(name, saved.partitions().size(), replicas, config),

@@ -1,10 +1,10 @@
 package io.gq.cli.support;
 
-import io.gq.core.service.TierState;
 import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.ReplicaDescription;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.admin.TopicDetails;
+import io.gq.core.service.TierState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -63,8 +63,8 @@ public final class Shown {
                 .with("digest", replica.digest())
                 .with("error", replica.error())
                 .with("peer_id", replica.peerId());
-TierState tier = replica.tier();
-return tier == null ? json : json.with("tier", ShownTiers.json(tier));
+        TierState tier = replica.tier();
+        return tier == null ? json : json.with("tier", ShownTiers.json(tier));
     }
 
     /** Shows only the given settings, because the others are mostly defaults. */

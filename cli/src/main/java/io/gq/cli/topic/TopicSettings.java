@@ -24,9 +24,9 @@ final class TopicSettings {
             + "max_compaction_lag_ms: compact once a record has waited this long; -1 is unlimited. Default: -1%n"
             + "min_cleanable_dirty_ratio: compact once this share of the closed segments is new. Default: 0.5%n"
             + "tiered: upload records to the brokers' tiering.location, and keep only recent ones on their disks. Default: false%n"
-+ "local_retention_ms: evict a tiered topic's older records from the disks; -1 is unlimited. Default: 21600000 (6h)%n"
-+ "local_retention_bytes: evict a tiered partition's oldest segments above this size; -1 is unlimited. Default: -1%n"
-+ "durability: acknowledge a write once a majority has it on disk (fsync) or in"
+            + "local_retention_ms: evict a tiered topic's older records from the disks; -1 is unlimited. Default: 21600000 (6h)%n"
+            + "local_retention_bytes: evict a tiered partition's oldest segments above this size; -1 is unlimited. Default: -1%n"
+            + "durability: acknowledge a write once a majority has it on disk (fsync) or in"
             + " the page cache (replicated); cannot be changed later. Default: fsync";
 
     private TopicSettings() {}

@@ -20,7 +20,9 @@ record TopicSize(long records, long bytes) {
                 fullest.values().stream()
                         .mapToLong(replica -> Math.max(0, replica.highWatermark() - replica.logStartOffset()))
                         .sum(),
-                fullest.values().stream().mapToLong(ReplicaDescription::totalBytes).sum());
+                fullest.values().stream()
+                        .mapToLong(ReplicaDescription::totalBytes)
+                        .sum());
     }
 
     /** Says so if a partition is offline, so that a full topic never looks empty. */

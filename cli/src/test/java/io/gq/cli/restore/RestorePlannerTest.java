@@ -104,16 +104,26 @@ class RestorePlannerTest {
     }
 
     @Test
-void shouldLeaveOutTheSettingsOfTieringThatAnOlderClusterWouldReject() {
-TargetCluster level3 = new TargetCluster("east", 3, 3, Map.of(), Map.of(), Map.of());
-RestoreScope untiered = scope("--topics logs --config tiered=false --config local_retention_ms=1h");
+    void shouldLeaveOutTheSettingsOfTieringThatAnOlderClusterWouldReject() {
+        TargetCluster level3 = new TargetCluster("east", 3, 3, Map.of(), Map.of(), Map.of());
+        RestoreScope untiered = scope("--topics logs --config tiered=false --config local_retention_ms=1h");
 
-assertThat(RestorePlanner.plan(untiered, point(1), METADATA, level3).topics().get(0).target().config()).isEmpty();
-assertThat(RestorePlanner.plan(untiered, point(1), METADATA, cluster).topics().get(0).target().config()).hasSize(2);
-}
+        assertThat(RestorePlanner.plan(untiered, point(1), METADATA, level3)
+                        .topics()
+                        .get(0)
+                        .target()
+                        .config())
+                .isEmpty();
+        assertThat(RestorePlanner.plan(untiered, point(1), METADATA, cluster)
+                        .topics()
+                        .get(0)
+                        .target()
+                        .config())
+                .hasSize(2);
+    }
 
-@Test
-void shouldContinueOnlyTopicsWithTheSameData() {
+    @Test
+    void shouldContinueOnlyTopicsWithTheSameData() {
         List<RestorePlan.Topic> first = plan(4, "").topics();
         exists("logs", first.get(0).source(), false);
         exists("mail", first.get(1).source(), true);

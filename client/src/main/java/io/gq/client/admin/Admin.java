@@ -388,18 +388,19 @@ public final class Admin implements AutoCloseable {
      * Has every replica of a partition read its data from disk and verify the checksums. Corrupt replicas are then
      * rebuilt. The call blocks until all have finished, so a large partition needs a longer {@linkplain #within
      * timeout}. Of a tiered partition, it also checks that every object exists with its size.
- */
-public PartitionVerification verify(TopicPartition partition) {
-return verify(partition, false);
-}
+     */
+    public PartitionVerification verify(TopicPartition partition) {
+        return verify(partition, false);
+    }
 
-/** Like {@link #verify(TopicPartition)}, but a broker also downloads every object of a tiered partition and verifies its checksums. */
-public PartitionVerification verifyReadingObjects(TopicPartition partition) {
-return verify(partition, true);
-}
+    /** Like {@link #verify(TopicPartition)}, but a broker also downloads every object of a tiered partition and verifies its checksums. */
+    public PartitionVerification verifyReadingObjects(TopicPartition partition) {
+        return verify(partition, true);
+    }
 
-private PartitionVerification verify(TopicPartition partition, boolean readObjects) {
-VerifyPartitionRequest request = VerifyPartitionRequest.newBuilder().setReadObjects(readObjects)
+    private PartitionVerification verify(TopicPartition partition, boolean readObjects) {
+        VerifyPartitionRequest request = VerifyPartitionRequest.newBuilder()
+                .setReadObjects(readObjects)
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .setTimeoutMs(waitMs())

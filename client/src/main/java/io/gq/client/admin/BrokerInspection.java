@@ -1,6 +1,5 @@
 package io.gq.client.admin;
 
-import org.jspecify.annotations.Nullable;
 import io.gq.client.BrokerAddress;
 import io.gq.client.internal.Calls;
 import io.gq.client.internal.ClientRuntime;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A broker's report on its machine.
@@ -31,7 +31,8 @@ public record BrokerInspection(
         int replicasRebuilding,
         int replicasDistrusted,
         List<FailedConnection> unreachable,
-        List<String> corruptReplicas, @Nullable TieringFailure tiering) {
+        List<String> corruptReplicas,
+        @Nullable TieringFailure tiering) {
 
     public BrokerInspection {
         unreachable = List.copyOf(unreachable);
@@ -39,11 +40,30 @@ public record BrokerInspection(
     }
 
     /** Creates a report without a failure of tiered storage. */
-public BrokerInspection(int node, ClockOffset clock, Disk disk, long filesOpen, long filesMax, int replicasRebuilding, int replicasDistrusted, List<FailedConnection> unreachable, List<String> corruptReplicas) {
-this(node, clock, disk, filesOpen, filesMax, replicasRebuilding, replicasDistrusted, unreachable, corruptReplicas, null);
-}
+    public BrokerInspection(
+            int node,
+            ClockOffset clock,
+            Disk disk,
+            long filesOpen,
+            long filesMax,
+            int replicasRebuilding,
+            int replicasDistrusted,
+            List<FailedConnection> unreachable,
+            List<String> corruptReplicas) {
+        this(
+                node,
+                clock,
+                disk,
+                filesOpen,
+                filesMax,
+                replicasRebuilding,
+                replicasDistrusted,
+                unreachable,
+                corruptReplicas,
+                null);
+    }
 
-/** Creates a report without corrupt replicas. */
+    /** Creates a report without corrupt replicas. */
     public BrokerInspection(
             int node,
             ClockOffset clock,
@@ -71,13 +91,13 @@ this(node, clock, disk, filesOpen, filesMax, replicasRebuilding, replicasDistrus
     public record FailedConnection(int node, String listener, String address, String cause) {}
 
     /**
- * Partitions that cannot upload to or delete from the object store.
- *
- * @param cause that of the first one
- */
-public record TieringFailure(List<String> partitions, String cause) {}
+     * Partitions that cannot upload to or delete from the object store.
+     *
+     * @param cause that of the first one
+     */
+    public record TieringFailure(List<String> partitions, String cause) {}
 
-static CompletableFuture<BrokerInspection> request(ClientRuntime runtime, BrokerAddress address, Duration timeout) {
+    static CompletableFuture<BrokerInspection> request(ClientRuntime runtime, BrokerAddress address, Duration timeout) {
         InstantSource time = runtime.outside().clock();
         return runtime.connections()
                 .to(address)
@@ -113,6 +133,10 @@ static CompletableFuture<BrokerInspection> request(ClientRuntime runtime, Broker
                 response.getUnreachableList().stream()
                         .map(u -> new FailedConnection(u.getNodeId(), u.getListener(), u.getAddress(), u.getCause()))
                         .toList(),
-                response.getCorruptReplicasList(), response.getTieringFailedCount() == 0 ? null : new TieringFailure(List.copyOf(response.getTieringFailedList()), response.getTieringFailure()));
+                response.getCorruptReplicasList(),
+                response.getTieringFailedCount() == 0
+                        ? null
+                        : new TieringFailure(
+                                List.copyOf(response.getTieringFailedList()), response.getTieringFailure()));
     }
 }

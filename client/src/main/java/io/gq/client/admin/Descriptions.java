@@ -1,17 +1,17 @@
 package io.gq.client.admin;
 
-import io.gq.proto.v1.ObjectCheck;
-import io.gq.proto.v1.TierInfo;
-import io.gq.core.service.TierState;
 import io.gq.client.internal.Errors;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.TierState;
 import io.gq.proto.v1.BrokerInfo;
 import io.gq.proto.v1.DescribeClusterResponse;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.FinalizeUpgradeResponse;
 import io.gq.proto.v1.MeshPeer;
+import io.gq.proto.v1.ObjectCheck;
 import io.gq.proto.v1.RecoverPartitionResponse;
 import io.gq.proto.v1.ReplicaStatus;
+import io.gq.proto.v1.TierInfo;
 import io.gq.proto.v1.VerifyPartitionResponse;
 import java.util.List;
 import java.util.Optional;
@@ -40,13 +40,20 @@ final class Descriptions {
                 status.getVotedFor(),
                 status.getDiskFull(),
                 status.getDiskFreeBytes(),
-                status.getLastTerm(), status.hasTier() ? tier(status.getTier()) : null);
-}
+                status.getLastTerm(),
+                status.hasTier() ? tier(status.getTier()) : null);
+    }
 
-private static TierState tier(TierInfo info) {
-return new TierState(info.getLocalStartOffset(), info.getUploadedEndOffset(), info.getRemoteBytes(), info.getUploadLagBytes(), info.getTotalBytes(),
-info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.getHeldOffset()), info.getFailure());
-}
+    private static TierState tier(TierInfo info) {
+        return new TierState(
+                info.getLocalStartOffset(),
+                info.getUploadedEndOffset(),
+                info.getRemoteBytes(),
+                info.getUploadLagBytes(),
+                info.getTotalBytes(),
+                info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.getHeldOffset()),
+                info.getFailure());
+    }
 
     static RecoveryPlan recovery(TopicPartition partition, RecoverPartitionResponse answer) {
         List<ReplicaDescription> replicas =
@@ -81,12 +88,21 @@ info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.ge
                                 r.getDamageList(),
                                 r.getError(),
                                 r.getTableDigest(),
-                                r.getTableIndex())).toList(), answer.hasObjects() ? objects(answer.getObjects()) : null);
-}
+                                r.getTableIndex()))
+                        .toList(),
+                answer.hasObjects() ? objects(answer.getObjects()) : null);
+    }
 
-private static ObjectVerification objects(ObjectCheck check) {
-return new ObjectVerification(check.getObjects(), check.getBytes(), check.getRead(), check.getDamaged(), check.getDamageList(), check.getUncatalogued(), check.getError());
-}
+    private static ObjectVerification objects(ObjectCheck check) {
+        return new ObjectVerification(
+                check.getObjects(),
+                check.getBytes(),
+                check.getRead(),
+                check.getDamaged(),
+                check.getDamageList(),
+                check.getUncatalogued(),
+                check.getError());
+    }
 
     static ClusterDescription cluster(DescribeClusterResponse answer) {
         return new ClusterDescription(

@@ -13,14 +13,15 @@ import java.util.List;
  * @param uncatalogued objects that the catalogue does not list. They are being uploaded, or wait for their deletion
  * @param error why the check is incomplete, or empty
  */
-public record ObjectVerification(long objects, long bytes, boolean read, long damaged, List<String> damage, long uncatalogued, String error) {
+public record ObjectVerification(
+        long objects, long bytes, boolean read, long damaged, List<String> damage, long uncatalogued, String error) {
 
-public ObjectVerification {
-damage = List.copyOf(damage);
-}
+    public ObjectVerification {
+        damage = List.copyOf(damage);
+    }
 
-/** Returns true if every object was checked and is intact. */
-public boolean clean() {
-return damaged == 0 && error.isEmpty();
-}
+    /** Returns true if every object was checked and is intact. */
+    public boolean clean() {
+        return damaged == 0 && error.isEmpty();
+    }
 }

@@ -1,9 +1,9 @@
 package io.gq.client.admin;
 
-import org.jspecify.annotations.Nullable;
 import io.gq.core.TopicPartition;
 import io.gq.core.doctor.ReplicaDigests;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of verifying all replicas of a partition.
@@ -13,16 +13,21 @@ import java.util.List;
  * @param objects null if the partition has no records in the object store, or the replica that checks them was not verified
  */
 public record PartitionVerification(
-        TopicPartition partition, long fromOffset, long toOffset, List<ReplicaVerification> replicas, @Nullable ObjectVerification objects) {
+        TopicPartition partition,
+        long fromOffset,
+        long toOffset,
+        List<ReplicaVerification> replicas,
+        @Nullable ObjectVerification objects) {
 
     public PartitionVerification {
         replicas = List.copyOf(replicas);
-}
+    }
 
-/** Creates the result for a partition without objects. */
-public PartitionVerification(TopicPartition partition, long fromOffset, long toOffset, List<ReplicaVerification> replicas) {
-this(partition, fromOffset, toOffset, replicas, null);
-}
+    /** Creates the result for a partition without objects. */
+    public PartitionVerification(
+            TopicPartition partition, long fromOffset, long toOffset, List<ReplicaVerification> replicas) {
+        this(partition, fromOffset, toOffset, replicas, null);
+    }
 
     /** Returns true if every replica reported a table digest, all at the same log index. */
     public boolean tablesCompared() {
@@ -56,6 +61,8 @@ this(partition, fromOffset, toOffset, replicas, null);
 
     /** Returns true if every replica was verified, is intact and has the same digest, and all objects are intact. */
     public boolean clean() {
-        return equal() && replicas.stream().allMatch(ReplicaVerification::clean) && (objects == null || objects.clean());
+        return equal()
+                && replicas.stream().allMatch(ReplicaVerification::clean)
+                && (objects == null || objects.clean());
     }
 }

@@ -38,17 +38,55 @@ public record ReplicaDescription(
         int votedFor,
         boolean diskFull,
         long diskFreeBytes,
-        long lastTerm, @Nullable TierState tier) {
+        long lastTerm,
+        @Nullable TierState tier) {
 
-/** Creates the status of a replica that is not tiered. */
-public ReplicaDescription(int node, int partition, String role, long term, long lastIndex, long commitIndex, long logStartOffset, long highWatermark, long logEndOffset, long bytes, String digest, String error, String peerId, int follows, int votedFor, boolean diskFull, long diskFreeBytes, long lastTerm) {
-this(node, partition, role, term, lastIndex, commitIndex, logStartOffset, highWatermark, logEndOffset, bytes, digest, error, peerId, follows, votedFor, diskFull, diskFreeBytes, lastTerm, null);
-}
+    /** Creates the status of a replica that is not tiered. */
+    public ReplicaDescription(
+            int node,
+            int partition,
+            String role,
+            long term,
+            long lastIndex,
+            long commitIndex,
+            long logStartOffset,
+            long highWatermark,
+            long logEndOffset,
+            long bytes,
+            String digest,
+            String error,
+            String peerId,
+            int follows,
+            int votedFor,
+            boolean diskFull,
+            long diskFreeBytes,
+            long lastTerm) {
+        this(
+                node,
+                partition,
+                role,
+                term,
+                lastIndex,
+                commitIndex,
+                logStartOffset,
+                highWatermark,
+                logEndOffset,
+                bytes,
+                digest,
+                error,
+                peerId,
+                follows,
+                votedFor,
+                diskFull,
+                diskFreeBytes,
+                lastTerm,
+                null);
+    }
 
-/** Returns the size of the partition, including the records that are only in the object store. */
-public long totalBytes() {
-return tier == null ? bytes : tier.totalBytes();
-}
+    /** Returns the size of the partition, including the records that are only in the object store. */
+    public long totalBytes() {
+        return tier == null ? bytes : tier.totalBytes();
+    }
 
     /** Returns true if the replica's broker responded. */
     public boolean reachable() {

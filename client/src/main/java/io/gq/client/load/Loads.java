@@ -1,6 +1,5 @@
 package io.gq.client.load;
 
-import io.gq.core.service.TieringSettings;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.client.GqException;
@@ -12,6 +11,7 @@ import io.gq.client.internal.Errors;
 import io.gq.client.internal.LoadCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.BatchLimit;
+import io.gq.core.service.TieringSettings;
 import io.gq.proto.v1.CreateLoadingTopicRequest;
 import io.gq.proto.v1.DiscardTopicRequest;
 import io.gq.proto.v1.LoadGroupSettingsRequest;
@@ -119,7 +119,7 @@ public final class Loads {
         ValidateLoadRequest.Accepted.Builder accepted = ValidateLoadRequest.Accepted.newBuilder()
                 .setName(topic.getName())
                 .setTiered(TieringSettings.isTiered(topic.getConfigMap()))
-.addAllRoutes(restored.getRoutesList());
+                .addAllRoutes(restored.getRoutesList());
         for (int i = 0; i < topic.getPartitionsCount(); i++) {
             accepted.addPartitionsBuilder()
                     .addAllReplicas(topic.getPartitions(i).getReplicasList())

@@ -33,7 +33,10 @@ final class Logs {
             int broker,
             long start,
             long end,
-            long bytes, long localBytes, long remoteBytes, long waiting,
+            long bytes,
+            long localBytes,
+            long remoteBytes,
+            long waiting,
             @Nullable String transaction) {
 
         /** The last stable offset. */
@@ -89,7 +92,9 @@ final class Logs {
                                 cluster.self().value(),
                                 log.startOffset(),
                                 log.endOffset(),
-                                log.bytes(), log.localBytes(), log.remoteBytes(),
+                                log.bytes(),
+                                log.localBytes(),
+                                log.remoteBytes(),
                                 log.endOffset() - log.stableOffset(),
                                 log.transactionalId())))
                 .toList());

@@ -54,7 +54,7 @@ record MaintenanceResource(Cluster cluster, Operations operations) {
     private CompletableFuture<Response> verify(Request request) {
         Principal principal = request.principal();
         Verification body = request.body(Verification.class);
-List<String> names = body.topics();
+        List<String> names = body.topics();
         Inputs.check(
                 names == null || !names.isEmpty(), "Name at least one topic, or omit topics to verify all of them.");
         cluster.backend().security().authorizer().check(principal, Operation.ALTER, Resource.CLUSTER);
@@ -74,14 +74,15 @@ List<String> names = body.topics();
                 names != null && names.size() == 1 ? names.get(0) : "cluster",
                 partitions.size(),
                 progress -> Async.repeat(() -> rest.hasNext() && !progress.cancelled()
-                        ? verify(principal, rest.next(), body.readObjects(), progress).thenApply(done -> true)
+                        ? verify(principal, rest.next(), body.readObjects(), progress)
+                                .thenApply(done -> true)
                         : completedFuture(false))));
     }
 
     private CompletableFuture<Void> verify(
             Principal principal, TopicPartition partition, boolean readObjects, Operations.Progress progress) {
-        return cluster.onWorker(
-                        Async.attempt(() -> service().verify(principal, partition.topic(), partition.partition(), readObjects)))
+        return cluster.onWorker(Async.attempt(
+                        () -> service().verify(principal, partition.topic(), partition.partition(), readObjects)))
                 .exceptionally(failure -> {
                     Failures.tolerate(failure, ErrorCode.UNKNOWN_TOPIC); // it was deleted meanwhile
                     return List.of();

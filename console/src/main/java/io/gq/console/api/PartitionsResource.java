@@ -3,7 +3,6 @@ package io.gq.console.api;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.core.service.TierState;
 import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
@@ -21,6 +20,7 @@ import io.gq.core.service.ClusterService;
 import io.gq.core.service.LeaderDiagnosis;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReplicaState;
+import io.gq.core.service.TierState;
 import io.gq.core.service.TopicDescription;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -44,13 +44,22 @@ record PartitionsResource(Cluster cluster, Operations operations) {
             long term,
             @Nullable Long startOffset,
             @Nullable Long endOffset,
-            @Nullable Long bytes, @Nullable PartitionTier tier, boolean healthy,
+            @Nullable Long bytes,
+            @Nullable PartitionTier tier,
+            boolean healthy,
             String diagnosis,
             List<Replica> replicas) {}
 
-    private record PartitionTier(long localStartOffset, long uploadedEndOffset, long localBytes, long remoteBytes, long uploadLagBytes, TierState.@Nullable Hold hold, @Nullable String failure) {}
+    private record PartitionTier(
+            long localStartOffset,
+            long uploadedEndOffset,
+            long localBytes,
+            long remoteBytes,
+            long uploadLagBytes,
+            TierState.@Nullable Hold hold,
+            @Nullable String failure) {}
 
-private record Replica(
+    private record Replica(
             int broker,
             String role,
             long term,
@@ -176,19 +185,34 @@ private record Replica(
                 furthest.map(ReplicaState::logStartOffset).orElse(null),
                 furthest.map(ReplicaState::highWatermark).orElse(null),
                 furthest.map(ReplicaState::totalBytes).orElse(null),
-// Only the leader knows why uploads fail.
-states.stream().filter(known).filter(state -> state.role().equals("LEADER")).findFirst().or(() -> furthest).map(PartitionsResource::tier).orElse(null),
+                // Only the leader knows why uploads fail.
+                states.stream()
+                        .filter(known)
+                        .filter(state -> state.role().equals("LEADER"))
+                        .findFirst()
+                        .or(() -> furthest)
+                        .map(PartitionsResource::tier)
+                        .orElse(null),
                 diagnosis.healthy(),
                 diagnosis.sentence(),
                 replicas);
     }
 
     private static @Nullable PartitionTier tier(ReplicaState state) {
-TierState tier = state.tier();
-return tier == null ? null : new PartitionTier(tier.localStartOffset(), tier.uploadedEndOffset(), state.bytes(), tier.remoteBytes(), tier.uploadLagBytes(), tier.hold(), Texts.orNull(tier.failure()));
-}
+        TierState tier = state.tier();
+        return tier == null
+                ? null
+                : new PartitionTier(
+                        tier.localStartOffset(),
+                        tier.uploadedEndOffset(),
+                        state.bytes(),
+                        tier.remoteBytes(),
+                        tier.uploadLagBytes(),
+                        tier.hold(),
+                        Texts.orNull(tier.failure()));
+    }
 
-private CompletableFuture<?> transfer(Request request) {
+    private CompletableFuture<?> transfer(Request request) {
         Integer broker = request.body(Transfer.class).broker();
         NodeId to = broker == null ? null : new NodeId((int) Inputs.range("broker", broker, 1, Integer.MAX_VALUE));
         return cluster.retry(() -> cluster.backend()

@@ -3,7 +3,6 @@ package io.gq.console.api;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.core.service.TieringSettings;
 import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
@@ -18,6 +17,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
+import io.gq.core.service.TieringSettings;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
 import java.util.Comparator;
@@ -43,13 +43,15 @@ record TopicsResource(Cluster cluster, Logs logs) {
             boolean loading,
             @Nullable String source,
             @Nullable Long records,
-            @Nullable Long bytes, @Nullable TierSizes tier, @Nullable Map<String, String> config,
+            @Nullable Long bytes,
+            @Nullable TierSizes tier,
+            @Nullable Map<String, String> config,
             @Nullable List<String> queues,
             @Nullable String addPartitionsWarning) {}
 
     private record TierSizes(long localBytes, long remoteBytes, long uploadLagBytes) {}
 
-private record NewTopic(
+    private record NewTopic(
             int partitions, int replicas, @Nullable Map<String, String> config, boolean dryRun) {}
 
     private record Change(
@@ -158,7 +160,8 @@ private record NewTopic(
                 complete
                         ? own.stream().mapToLong(log -> log.end() - log.start()).sum()
                         : null,
-                complete ? own.stream().mapToLong(Logs.Log::bytes).sum() : null, complete ? tier(topic, own) : null,
+                complete ? own.stream().mapToLong(Logs.Log::bytes).sum() : null,
+                complete ? tier(topic, own) : null,
                 queues == null ? null : topic.config(),
                 queues,
                 queues == null
@@ -168,15 +171,18 @@ private record NewTopic(
     }
 
     private static @Nullable TierSizes tier(TopicDescription topic, List<Logs.Log> logs) {
-boolean tiered = TieringSettings.isTiered(topic.config());
-long remoteBytes = logs.stream().mapToLong(Logs.Log::remoteBytes).sum();
-if (!tiered && remoteBytes == 0) {
-return null;
-}
-return new TierSizes(logs.stream().mapToLong(Logs.Log::localBytes).sum(), remoteBytes, tiered ? logs.stream().mapToLong(Logs.Log::bytes).sum() - remoteBytes : 0);
-}
+        boolean tiered = TieringSettings.isTiered(topic.config());
+        long remoteBytes = logs.stream().mapToLong(Logs.Log::remoteBytes).sum();
+        if (!tiered && remoteBytes == 0) {
+            return null;
+        }
+        return new TierSizes(
+                logs.stream().mapToLong(Logs.Log::localBytes).sum(),
+                remoteBytes,
+                tiered ? logs.stream().mapToLong(Logs.Log::bytes).sum() - remoteBytes : 0);
+    }
 
-private CompletableFuture<?> create(Request request) {
+    private CompletableFuture<?> create(Request request) {
         Principal principal = request.principal();
         NewTopic body = request.body(NewTopic.class);
         var wanted = new TopicService.NewTopic(

@@ -1,7 +1,7 @@
 package io.gq.core.doctor;
 
-import org.jspecify.annotations.Nullable;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A broker's report on its machine.
@@ -20,7 +20,8 @@ public record Inspection(
         int replicasRebuilding,
         int replicasDistrusted,
         List<FailedConnection> unreachable,
-        List<String> corruptReplicas, @Nullable TieringFailure tiering) {
+        List<String> corruptReplicas,
+        @Nullable TieringFailure tiering) {
 
     /** How far the broker's wall clock is ahead of the observer's, give or take {@code uncertaintyMs}. */
     public record ClockOffset(long aheadMs, long uncertaintyMs) {
@@ -39,13 +40,13 @@ public record Inspection(
     public record FailedConnection(int node, String listener, String address, String cause) {}
 
     /**
- * Partitions that cannot upload to or delete from the object store.
- *
- * @param cause that of the first one
- */
-public record TieringFailure(List<String> partitions, String cause) {}
+     * Partitions that cannot upload to or delete from the object store.
+     *
+     * @param cause that of the first one
+     */
+    public record TieringFailure(List<String> partitions, String cause) {}
 
-public Inspection withClock(ClockOffset offset) {
+    public Inspection withClock(ClockOffset offset) {
         return new Inspection(
                 node,
                 offset,
@@ -54,6 +55,8 @@ public Inspection withClock(ClockOffset offset) {
                 filesMax,
                 replicasRebuilding,
                 replicasDistrusted,
-                unreachable, corruptReplicas, tiering);
+                unreachable,
+                corruptReplicas,
+                tiering);
     }
 }

@@ -116,14 +116,14 @@ public interface FetchService {
         /** The first record that a later term than this one wrote, or else the end. */
         record TermEnd(int term) implements At {}
 
-/** The first offset on the brokers' disks. */
-record EarliestLocal() implements At {}
+        /** The first offset on the brokers' disks. */
+        record EarliestLocal() implements At {}
 
-/** The last offset in the object store, or -1 if it has no retained record. */
-record LatestTiered() implements At {}
+        /** The last offset in the object store, or -1 if it has no retained record. */
+        record LatestTiered() implements At {}
 
-/** The first offset that is not uploaded yet, or -1 if the topic is not tiered. */
-record EarliestPendingUpload() implements At {}
+        /** The first offset that is not uploaded yet, or -1 if the topic is not tiered. */
+        record EarliestPendingUpload() implements At {}
     }
 
     /** @param isolation at {@link Isolation#READ_COMMITTED}, the partition ends at its last stable offset */

@@ -13,10 +13,10 @@ public interface MaintenanceService {
     CompletableFuture<Inspected> inspect(Principal principal);
 
     /**
- * Reads all replicas of a partition, and returns a sentence for each corruption, difference or unreadable replica or object.
- *
- * @param readObjects downloads the objects of a tiered partition, instead of only listing them
- */
+     * Reads all replicas of a partition, and returns a sentence for each corruption, difference or unreadable replica or object.
+     *
+     * @param readObjects downloads the objects of a tiered partition, instead of only listing them
+     */
     CompletableFuture<List<String>> verify(Principal principal, String topic, int partition, boolean readObjects);
 
     /**

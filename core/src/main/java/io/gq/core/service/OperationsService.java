@@ -41,7 +41,10 @@ public interface OperationsService {
             long startOffset,
             long stableOffset,
             long endOffset,
-            long bytes, long localBytes, long remoteBytes, @Nullable String transactionalId) {}
+            long bytes,
+            long localBytes,
+            long remoteBytes,
+            @Nullable String transactionalId) {}
 
     /** The setting {@code cluster_name}, which is public like the metrics that carry it. */
     String clusterName();

@@ -21,14 +21,15 @@ public record ReplicaState(
         long highWatermark,
         long bytes,
         boolean diskFull,
-        String error, @Nullable TierState tier) {
+        String error,
+        @Nullable TierState tier) {
 
     /** The size of the partition, including the records that are only in the object store. */
-public long totalBytes() {
-return tier == null ? bytes : tier.totalBytes();
-}
+    public long totalBytes() {
+        return tier == null ? bytes : tier.totalBytes();
+    }
 
-public boolean reachable() {
+    public boolean reachable() {
         return !role.equals("UNREACHABLE");
     }
 }

@@ -13,12 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param hold the oldest record that cannot be evicted, or null if all can
  * @param failure on the leader, why it uploads or deletes nothing; otherwise empty
  */
-public record TierState(long localStartOffset, long uploadedEndOffset, long remoteBytes, long uploadLagBytes, long totalBytes, @Nullable Hold hold, String failure) {
+public record TierState(
+        long localStartOffset,
+        long uploadedEndOffset,
+        long remoteBytes,
+        long uploadLagBytes,
+        long totalBytes,
+        @Nullable Hold hold,
+        String failure) {
 
-/**
- * Keeps the records from an offset on from being evicted.
- *
- * @param kind queue, route, transaction, half_message or delayed_record
- */
-public record Hold(String kind, long offset) {}
+    /**
+     * Keeps the records from an offset on from being evicted.
+     *
+     * @param kind queue, route, transaction, half_message or delayed_record
+     */
+    public record Hold(String kind, long offset) {}
 }

@@ -32,7 +32,7 @@ class DoctorReportTest {
     private boolean starting;
     private int controller = 1;
     private int level = 3;
-private Inspection.@Nullable TieringFailure tiering;
+    private Inspection.@Nullable TieringFailure tiering;
 
     @Test
     void shouldFindNothingInAHealthyCluster() {
@@ -139,13 +139,13 @@ private Inspection.@Nullable TieringFailure tiering;
     }
 
     @Test
-void shouldFindPartitionsThatCannotUpload() {
-tiering = new Inspection.TieringFailure(List.of("logs-0", "logs-2"), "Cannot upload x: access denied");
-assertFinds("tiering", "error", "on broker 3 for logs-0, logs-2. Cannot upload x: access denied.");
-}
+    void shouldFindPartitionsThatCannotUpload() {
+        tiering = new Inspection.TieringFailure(List.of("logs-0", "logs-2"), "Cannot upload x: access denied");
+        assertFinds("tiering", "error", "on broker 3 for logs-0, logs-2. Cannot upload x: access denied.");
+    }
 
-@Test
-void shouldFindDifferingSettings() {
+    @Test
+    void shouldFindDifferingSettings() {
         third.messageSize = "64KB";
         assertFinds("settings", "warning", "max_message_size differs: 1MB on brokers 1, 2; 64KB on broker 3");
     }
@@ -202,7 +202,9 @@ void shouldFindDifferingSettings() {
                                 node.filesMax,
                                 node.repairs,
                                 node.repairs,
-                                node.unreachable, List.of(), node == third ? tiering : null));
+                                node.unreachable,
+                                List.of(),
+                                node == third ? tiering : null));
                 settings.put(
                         node.id,
                         List.of(

@@ -28,8 +28,8 @@ public record ImportedSettings(Map<String, String> values, List<String> notes) {
 
     public static ImportedSettings of(Config source) {
         ImportedSettings settings = new ImportedSettings(new TreeMap<>(), new ArrayList<>());
-ConfigEntry remote = source.get("remote.storage.enable");
-boolean tiered = remote != null && Boolean.parseBoolean(remote.value());
+        ConfigEntry remote = source.get("remote.storage.enable");
+        boolean tiered = remote != null && Boolean.parseBoolean(remote.value());
         source.entries().stream()
                 .filter(entry -> entry.value() != null)
                 .sorted(Comparator.comparing(ConfigEntry::name))
@@ -47,9 +47,9 @@ boolean tiered = remote != null && Boolean.parseBoolean(remote.value());
         try {
             TopicSettings.toGq(Map.of(entry.name(), entry.value())).forEach((key, value) -> {
                 if (!tiered && TieringSettings.ALL.contains(key)) {
-return; // they have no effect in the source, and older brokers would reject them
-}
-if (!key.startsWith(TopicService.KAFKA_SETTING_PREFIX)) {
+                    return; // they have no effect in the source, and older brokers would reject them
+                }
+                if (!key.startsWith(TopicService.KAFKA_SETTING_PREFIX)) {
                     String copied = key.equals(MESSAGE_SIZE)
                             ? Long.toString(Math.max(MESSAGE_BYTES_MIN, Long.parseLong(value)))
                             : value;

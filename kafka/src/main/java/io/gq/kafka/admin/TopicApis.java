@@ -107,7 +107,7 @@ public final class TopicApis {
             settings.put(setting.name(), setting.value());
         }
         Map<String, String> config = TopicSettings.toGq(settings);
-TopicSettings.checkTiering(Map.of(), config, List.of());
+        TopicSettings.checkTiering(Map.of(), config, List.of());
         if (topic.assignments().isEmpty()) {
             int replicas = count("replication factor", topic.replicationFactor(), Errors.INVALID_REPLICATION_FACTOR);
             return new TopicService.NewTopic(

@@ -6,7 +6,6 @@ import static io.gq.kafka.admin.KafkaValues.only;
 import static io.gq.kafka.admin.KafkaValues.require;
 
 import io.gq.core.service.TieringSettings;
-import java.util.stream.Stream;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
 import io.gq.kafka.api.ConfigStore;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -47,12 +47,12 @@ final class TopicSettings {
     private static final String NO_TIMESTAMP_CHECK = ", because gq accepts every timestamp";
 
     private static final String COPY_DISABLE = "remote.log.copy.disable";
-private static final String DELETE_ON_DISABLE = "remote.log.delete.on.disable";
+    private static final String DELETE_ON_DISABLE = "remote.log.delete.on.disable";
 
-/** Kafka's local retention that keeps records on the disks for as long as the topic retains them. */
-private static final String AS_RETENTION = "-2";
+    /** Kafka's local retention that keeps records on the disks for as long as the topic retains them. */
+    private static final String AS_RETENTION = "-2";
 
-private static final List<Row> ROWS = List.of(
+    private static final List<Row> ROWS = List.of(
             new Row(
                     "cleanup.policy",
                     "cleanup_policy",
@@ -89,15 +89,14 @@ private static final List<Row> ROWS = List.of(
                             "zstd",
                             "zstd")),
             applied("remote.storage.enable", TieringSettings.TIERED, KafkaValues::flag),
-localRetention("local.retention.ms", TieringSettings.LOCAL_RETENTION_MS, TopicService.DURATION_MS_MAX),
-localRetention("local.retention.bytes", TieringSettings.LOCAL_RETENTION_BYTES, Long.MAX_VALUE),
-applied(GQ_PREFIX + "deduplication.enabled", "deduplication_enabled", KafkaValues::flag),
+            localRetention("local.retention.ms", TieringSettings.LOCAL_RETENTION_MS, TopicService.DURATION_MS_MAX),
+            localRetention("local.retention.bytes", TieringSettings.LOCAL_RETENTION_BYTES, Long.MAX_VALUE),
+            applied(GQ_PREFIX + "deduplication.enabled", "deduplication_enabled", KafkaValues::flag),
             duration(GQ_PREFIX + "deduplication.window.ms", "deduplication_window_ms", 1, LONGEST),
             applied(GQ_PREFIX + "durability", "durability", value -> value),
 
             // Any other value would promise behavior that gq does not have.
             fixed("unclean.leader.election.enable", "false", "false; see gq-admin recover-partitions"),
-            
             fixed("message.timestamp.before.max.ms", NEVER, NEVER + NO_TIMESTAMP_CHECK),
             fixed("leader.replication.throttled.replicas", "", NO_THROTTLE),
             fixed("follower.replication.throttled.replicas", "", NO_THROTTLE),
@@ -128,7 +127,7 @@ applied(GQ_PREFIX + "deduplication.enabled", "deduplication_enabled", KafkaValue
             stored("remote.copy.lag.ms", "0", atLeast(-1)),
             stored("remote.copy.lag.bytes", "-1", atLeast(-1)),
             // Without tiered storage, these have no effect in Kafka either. With it, checkTiering rejects them.
-stored(COPY_DISABLE, "false", KafkaValues::flag),
+            stored(COPY_DISABLE, "false", KafkaValues::flag),
             stored(DELETE_ON_DISABLE, "false", KafkaValues::flag));
 
     private static final Map<String, Row> BY_NAME = ROWS.stream().collect(Collectors.toMap(Row::name, row -> row));
@@ -150,14 +149,17 @@ stored(COPY_DISABLE, "false", KafkaValues::flag),
     static List<ConfigStore.Setting> describe(TopicDescription topic) {
         List<ConfigStore.Setting> settings = new ArrayList<>();
         boolean tiered = TieringSettings.isTiered(topic.config());
-for (Row row : ROWS) {
-if (!tiered && TieringSettings.LOCAL_RETENTION.contains(row.key()) && !topic.overrides().containsKey(row.key())) {
-// gq's default does not apply without tiering, and a value that 0.3.0 stored never does.
-String stored = topic.overrides().get(storedKey(row.name()));
-settings.add(new ConfigStore.Setting(row.name(), stored == null ? AS_RETENTION : stored, stored != null));
-continue;
-}
-String value =
+        for (Row row : ROWS) {
+            if (!tiered
+                    && TieringSettings.LOCAL_RETENTION.contains(row.key())
+                    && !topic.overrides().containsKey(row.key())) {
+                // gq's default does not apply without tiering, and a value that 0.3.0 stored never does.
+                String stored = topic.overrides().get(storedKey(row.name()));
+                settings.add(
+                        new ConfigStore.Setting(row.name(), stored == null ? AS_RETENTION : stored, stored != null));
+                continue;
+            }
+            String value =
                     topic.config().getOrDefault(row.key(), topic.overrides().getOrDefault(row.key(), row.fallback()));
             if (value != null) {
                 settings.add(new ConfigStore.Setting(
@@ -200,41 +202,49 @@ String value =
     }
 
     /** Returns the keys under which 0.3.0 stored, without effect, those of the settings that configure tiering. */
-static Stream<String> formerKeys(Stream<String> names) {
-return names.filter(name -> key(name).filter(TieringSettings.ALL::contains).isPresent()).map(TopicSettings::storedKey);
-}
+    static Stream<String> formerKeys(Stream<String> names) {
+        return names.filter(
+                        name -> key(name).filter(TieringSettings.ALL::contains).isPresent())
+                .map(TopicSettings::storedKey);
+    }
 
-/**
- * Throws INVALID_CONFIG if a change combines tiering with a way of ending it that gq does not have.
- *
- * @param before the topic's own settings; like the change, with gq's names
- */
-static void checkTiering(Map<String, String> before, Map<String, String> set, List<String> unset) {
-Map<String, String> after = new HashMap<>(before);
-unset.forEach(after::remove);
-after.putAll(set);
-if (!TieringSettings.isTiered(before) && !TieringSettings.isTiered(after)) {
-return;
-}
-for (String name : List.of(COPY_DISABLE, DELETE_ON_DISABLE)) {
-String key = storedKey(name);
-if ("true".equals(after.get(key)) && (set.containsKey(key) || TieringSettings.isTiered(set))) {
-throw Errors.INVALID_CONFIG.exception(name + ": 'true' (expected: false in a tiered topic). To stop uploads, set only"
-+ " remote.storage.enable=false; the objects stay readable until retention or DeleteRecords removes their records.");
-}
-}
-}
+    /**
+     * Throws INVALID_CONFIG if a change combines tiering with a way of ending it that gq does not have.
+     *
+     * @param before the topic's own settings; like the change, with gq's names
+     */
+    static void checkTiering(Map<String, String> before, Map<String, String> set, List<String> unset) {
+        Map<String, String> after = new HashMap<>(before);
+        unset.forEach(after::remove);
+        after.putAll(set);
+        if (!TieringSettings.isTiered(before) && !TieringSettings.isTiered(after)) {
+            return;
+        }
+        for (String name : List.of(COPY_DISABLE, DELETE_ON_DISABLE)) {
+            String key = storedKey(name);
+            if ("true".equals(after.get(key)) && (set.containsKey(key) || TieringSettings.isTiered(set))) {
+                throw Errors.INVALID_CONFIG.exception(
+                        name + ": 'true' (expected: false in a tiered topic). To stop uploads, set only"
+                                + " remote.storage.enable=false; the objects stay readable until retention or DeleteRecords removes their records.");
+            }
+        }
+    }
 
-private static String storedKey(String name) {
-return TopicService.KAFKA_SETTING_PREFIX + name;
-}
+    private static String storedKey(String name) {
+        return TopicService.KAFKA_SETTING_PREFIX + name;
+    }
 
-/** Retention applies in any case, so both of Kafka's negative values are gq's -1. Only -2 is valid with every retention. */
-private static Row localRetention(String name, String key, long unlimitedFrom) {
-return new Row(name, key, null, value -> retention(atLeast(-2).apply(value), unlimitedFrom), value -> value.equals("-1") ? AS_RETENTION : value);
-}
+    /** Retention applies in any case, so both of Kafka's negative values are gq's -1. Only -2 is valid with every retention. */
+    private static Row localRetention(String name, String key, long unlimitedFrom) {
+        return new Row(
+                name,
+                key,
+                null,
+                value -> retention(atLeast(-2).apply(value), unlimitedFrom),
+                value -> value.equals("-1") ? AS_RETENTION : value);
+    }
 
-private static Row applied(String name, String key, UnaryOperator<String> toGq) {
+    private static Row applied(String name, String key, UnaryOperator<String> toGq) {
         return new Row(name, key, null, toGq, value -> value);
     }
 

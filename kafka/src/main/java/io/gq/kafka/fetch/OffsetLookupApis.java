@@ -101,7 +101,7 @@ public final class OffsetLookupApis {
                     ListOffsetsPartitionResponse result =
                             new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
                     // If no record matches, the service returns the high watermark and Kafka returns -1.
-if ((timestamp < 0 && timestamp != MAX_TIMESTAMP) || listed.timestampMs() >= 0) {
+                    if ((timestamp < 0 && timestamp != MAX_TIMESTAMP) || listed.timestampMs() >= 0) {
                         result.setOffset(listed.offset()).setTimestamp(listed.timestampMs());
                     }
                     // Earlier records may be from earlier terms, so their epoch stays unknown.
@@ -119,15 +119,15 @@ if ((timestamp < 0 && timestamp != MAX_TIMESTAMP) || listed.timestampMs() >= 0) 
             return new At.MaxTimestamp();
         }
         if (timestamp == EARLIEST_LOCAL) {
-return new At.EarliestLocal();
-}
-if (timestamp == LATEST_TIERED) {
-return new At.LatestTiered();
-}
-if (timestamp == EARLIEST_PENDING_UPLOAD) {
-return new At.EarliestPendingUpload();
-}
-return timestamp == LATEST ? new At.Latest() : new At.Earliest();
+            return new At.EarliestLocal();
+        }
+        if (timestamp == LATEST_TIERED) {
+            return new At.LatestTiered();
+        }
+        if (timestamp == EARLIEST_PENDING_UPLOAD) {
+            return new At.EarliestPendingUpload();
+        }
+        return timestamp == LATEST ? new At.Latest() : new At.Earliest();
     }
 
     private CompletableFuture<OffsetForLeaderEpochResponseData> endOffsets(

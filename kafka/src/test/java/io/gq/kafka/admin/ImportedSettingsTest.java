@@ -42,7 +42,7 @@ class ImportedSettingsTest {
                 .containsExactly(
                         "min.insync.replicas=2 is not copied, because it has no effect in gq.",
                         "segment.bytes=1000 is outside gq's range and becomes segment_bytes=65536.",
-"unclean.leader.election.enable=true is not copied, because gq does not support it.",
+                        "unclean.leader.election.enable=true is not copied, because gq does not support it.",
                         "vendor.tier=hot is not copied, because gq does not support it.");
     }
 
@@ -69,16 +69,18 @@ class ImportedSettingsTest {
     }
 
     @Test
-void shouldCopyTheSettingsOfTieringOnlyFromATieredTopic() {
-ConfigEntry time = set("local.retention.ms", "60000");
-ConfigEntry size = inherited("local.retention.bytes", "-2");
+    void shouldCopyTheSettingsOfTieringOnlyFromATieredTopic() {
+        ConfigEntry time = set("local.retention.ms", "60000");
+        ConfigEntry size = inherited("local.retention.bytes", "-2");
 
-assertThat(translate(set("remote.storage.enable", "true"), time, size).values())
-.isEqualTo(Map.of("tiered", "true", "local_retention_ms", "60000", "local_retention_bytes", "-1"));
-assertThat(translate(inherited("remote.storage.enable", "false"), time, size).values()).isEmpty();
-}
+        assertThat(translate(set("remote.storage.enable", "true"), time, size).values())
+                .isEqualTo(Map.of("tiered", "true", "local_retention_ms", "60000", "local_retention_bytes", "-1"));
+        assertThat(translate(inherited("remote.storage.enable", "false"), time, size)
+                        .values())
+                .isEmpty();
+    }
 
-private static ImportedSettings translate(ConfigEntry... entries) {
+    private static ImportedSettings translate(ConfigEntry... entries) {
         return ImportedSettings.of(new Config(List.of(entries)));
     }
 

@@ -3,21 +3,21 @@ package io.gq.kafka.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.gq.core.service.TopicService;
-import java.util.stream.Stream;
 import io.gq.core.TopicId;
 import io.gq.core.service.TopicDescription;
+import io.gq.core.service.TopicService;
 import io.gq.kafka.api.ConfigStore.Setting;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicSettingsTest {
 
@@ -46,11 +46,11 @@ class TopicSettingsTest {
         "retention.bytes, -2, -1, -1",
         "segment.bytes, 2147483647, 1073741824, 1073741824",
         "segment.bytes, 100, 65536, 65536",
-"remote.storage.enable, TRUE, true, true",
-"local.retention.ms, 60000, 60000, 60000",
-"local.retention.ms, -2, -1, -2",
-"local.retention.bytes, -1, -1, -2",
-"local.retention.bytes, 0, 1, 1",
+        "remote.storage.enable, TRUE, true, true",
+        "local.retention.ms, 60000, 60000, 60000",
+        "local.retention.ms, -2, -1, -2",
+        "local.retention.bytes, -1, -1, -2",
+        "local.retention.bytes, 0, 1, 1",
         "message.timestamp.after.max.ms, 3600000, 3600000, 3600000",
         "compression.zstd.level, -7, -7, -7",
         "internal.segment.bytes, 100, 100, 100"
@@ -68,7 +68,8 @@ class TopicSettingsTest {
 
         assertThat(defaults)
                 .isNotEmpty()
-                .allSatisfy(setting -> assertThat(describe(TopicSettings.toGq(Map.of(setting.name(), setting.value())))).contains(new Setting(setting.name(), setting.value(), true)));
+                .allSatisfy(setting -> assertThat(describe(TopicSettings.toGq(Map.of(setting.name(), setting.value()))))
+                        .contains(new Setting(setting.name(), setting.value(), true)));
     }
 
     @ParameterizedTest
@@ -90,35 +91,40 @@ class TopicSettingsTest {
     }
 
     @Test
-void shouldReportALocalRetentionThatAnOlderVersionStoredOnlyWhileTheTopicIsNotTiered() {
-Map<String, String> stored = Map.of(TopicService.KAFKA_SETTING_PREFIX + "local.retention.ms", "1000");
+    void shouldReportALocalRetentionThatAnOlderVersionStoredOnlyWhileTheTopicIsNotTiered() {
+        Map<String, String> stored = Map.of(TopicService.KAFKA_SETTING_PREFIX + "local.retention.ms", "1000");
 
-assertThat(describe(Map.of("tiered", "false", "local_retention_ms", "21600000"), stored))
-.contains(new Setting("local.retention.ms", "1000", true), new Setting("local.retention.bytes", "-2", false));
-assertThat(describe(Map.of("tiered", "true", "local_retention_ms", "21600000"), stored))
-.contains(new Setting("local.retention.ms", "21600000", false));
-assertThat(TopicSettings.formerKeys(Stream.of("local.retention.ms", "retention.ms"))).containsExactlyElementsOf(stored.keySet());
-}
+        assertThat(describe(Map.of("tiered", "false", "local_retention_ms", "21600000"), stored))
+                .contains(
+                        new Setting("local.retention.ms", "1000", true),
+                        new Setting("local.retention.bytes", "-2", false));
+        assertThat(describe(Map.of("tiered", "true", "local_retention_ms", "21600000"), stored))
+                .contains(new Setting("local.retention.ms", "21600000", false));
+        assertThat(TopicSettings.formerKeys(Stream.of("local.retention.ms", "retention.ms")))
+                .containsExactlyElementsOf(stored.keySet());
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"remote.log.copy.disable", "remote.log.delete.on.disable"})
-void shouldRejectKafkasWaysToEndTieringOnlyInATieredTopic(String name) {
-Map<String, String> flag = TopicSettings.toGq(Map.of(name, "true"));
-Map<String, String> tiered = Map.of("tiered", "true");
-Map<String, String> ending = TopicSettings.toGq(Map.of(name, "true", "remote.storage.enable", "false"));
+    @ParameterizedTest
+    @ValueSource(strings = {"remote.log.copy.disable", "remote.log.delete.on.disable"})
+    void shouldRejectKafkasWaysToEndTieringOnlyInATieredTopic(String name) {
+        Map<String, String> flag = TopicSettings.toGq(Map.of(name, "true"));
+        Map<String, String> tiered = Map.of("tiered", "true");
+        Map<String, String> ending = TopicSettings.toGq(Map.of(name, "true", "remote.storage.enable", "false"));
 
-TopicSettings.checkTiering(Map.of(), flag, List.of());
-TopicSettings.checkTiering(flag, tiered, List.copyOf(flag.keySet()));
-assertThatThrownBy(() -> TopicSettings.checkTiering(flag, tiered, List.of())).hasMessageContaining(name);
-assertThatThrownBy(() -> TopicSettings.checkTiering(tiered, ending, List.of()))
-.isInstanceOf(InvalidConfigurationException.class).hasMessageContainingAll(name, "remote.storage.enable=false");
-}
+        TopicSettings.checkTiering(Map.of(), flag, List.of());
+        TopicSettings.checkTiering(flag, tiered, List.copyOf(flag.keySet()));
+        assertThatThrownBy(() -> TopicSettings.checkTiering(flag, tiered, List.of()))
+                .hasMessageContaining(name);
+        assertThatThrownBy(() -> TopicSettings.checkTiering(tiered, ending, List.of()))
+                .isInstanceOf(InvalidConfigurationException.class)
+                .hasMessageContainingAll(name, "remote.storage.enable=false");
+    }
 
-private static List<Setting> describe(Map<String, String> overrides) {
-return describe(Map.of(), overrides);
-}
+    private static List<Setting> describe(Map<String, String> overrides) {
+        return describe(Map.of(), overrides);
+    }
 
-private static List<Setting> describe(Map<String, String> effective, Map<String, String> overrides) {
+    private static List<Setting> describe(Map<String, String> effective, Map<String, String> overrides) {
         return TopicSettings.describe(new TopicDescription(
                 new TopicId(UUID.randomUUID()), "orders", effective, overrides, List.of(), false, "", Map.of()));
     }
