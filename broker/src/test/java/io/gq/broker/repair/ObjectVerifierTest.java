@@ -44,7 +44,7 @@ class ObjectVerifierTest {
 
     ObjectVerifierTest() {
         for (long first = 0; first < 60; first += 10) {
-            Extent extent = new Extent(new ExtentName(first, 1, 7), first + 10, 0, OBJECT_BYTES - 10, 10, 0);
+            Extent extent = new Extent(new ExtentName(first, 1, 7), first + 10, 0, 1, OBJECT_BYTES - 10, 10, 0);
             catalogue.add(extent);
             objects.put(extent.name(), ByteBuffer.allocate(OBJECT_BYTES));
         }
