@@ -55,7 +55,14 @@ class TieredOperationsTest {
     @BeforeAll
     static void start() throws IOException {
         cluster = new TieredCluster(
-                ClusterFixture.named("tiered-operations").nodes(1).kafka(), folder.resolve("store"));
+                ClusterFixture.named("tiered-operations")
+                        .nodes(1)
+                        .kafka()
+                        .set(
+                                "security.admin_password_file",
+                                Files.writeString(folder.resolve("password"), "the password of admin")
+                                        .toString()),
+                folder.resolve("store"));
         storeless = ClusterFixture.named("storeless").nodes(1).kafka().start();
         evicted("acme.history");
     }
@@ -88,6 +95,17 @@ class TieredOperationsTest {
                 .sum();
     }
 
+    private static String asAdmin(String command, String... more) {
+        List<String> arguments = new ArrayList<>(List.of(command.split(" ", -1)));
+        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(
+                "--login-user",
+                "admin",
+                "--login-password-file",
+                folder.resolve("password").toString()));
+        return cluster.run(arguments.toArray(String[]::new));
+    }
+
     private static String output(Tool.Run run, int exit) {
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
         return run.out() + run.err();
@@ -95,7 +113,7 @@ class TieredOperationsTest {
 
     @Test
     void shouldCountEachRecordOnceInSizesMetricsAndTenants() {
-        cluster.run("set-tenant", "acme", "--max-bytes", "1GB");
+        asAdmin("set-tenant acme --max-bytes 1GB");
 
         await().atMost(PATIENCE).untilAsserted(() -> {
             TierState tier = tier("acme.history");
@@ -107,10 +125,9 @@ class TieredOperationsTest {
                             + tier.remoteBytes() + " +" + tier.uploadLagBytes() + " +-");
             assertThat(cluster.run("describe-topic", "acme.history", "-o", "json"))
                     .containsPattern("\"remote_bytes\": ?" + tier.remoteBytes());
-            assertThat(sum("gq_tier_remote_bytes{topic=\"acme.history\"}")).isEqualTo((double) tier.remoteBytes());
-            assertThat(cluster.client.security().tenantUsage().values())
-                    .singleElement()
-                    .satisfies(usage -> assertThat(usage.bytes()).isEqualTo(tier.totalBytes()));
+            assertThat(sum("gq_tier_remote_bytes{node=\"1\",topic=\"acme.history\"}"))
+                    .isEqualTo((double) tier.remoteBytes());
+            assertThat(asAdmin("list-tenants -o json")).containsPattern("\"bytes\": ?" + tier.totalBytes());
         });
     }
 
@@ -140,7 +157,8 @@ class TieredOperationsTest {
             await().atMost(PATIENCE).untilAsserted(() -> {
                 assertThat(cluster.run("describe-topic", "outage")).contains("does not find the cluster's marker");
                 assertThat(sum("gq_tier_failing_partitions")).isPositive();
-                assertThat(sum("gq_tier_upload_lag_bytes{topic=\"outage\"}")).isPositive();
+                assertThat(sum("gq_tier_upload_lag_bytes{node=\"1\",topic=\"outage\"}"))
+                        .isPositive();
                 assertThat(cluster.admin.run("doctor").out()).contains("Tiered storage fails on broker", "outage-0");
             });
             assertThat(output(cluster.admin.run("verify", "outage"), 1))
@@ -172,6 +190,7 @@ class TieredOperationsTest {
                 .contains("DAMAGED: 3 objects", objects.get(2) + " is corrupt");
         assertThat(output(cluster.admin.run("verify", "damaged", "-o", "json"), 1))
                 .containsPattern("\"damaged\": ?2");
+        cluster.topics.delete("damaged"); // it would fail a backup
     }
 
     @Test
@@ -256,7 +275,7 @@ class TieredOperationsTest {
     @Test
     void shouldRestoreATieredTopicIntoAClusterWithoutAStore() {
         String backup = folder.resolve("backup").toString();
-        cluster.run("backup", "--to", backup, "--topics", "acme.history");
+        asAdmin("backup --to", backup);
         AdminTool target = new AdminTool(storeless);
 
         assertThat(output(target.run("restore", "--from", backup, "--topics", "acme.history"), 1))
