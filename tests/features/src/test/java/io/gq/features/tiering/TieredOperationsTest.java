@@ -121,7 +121,7 @@ class TieredOperationsTest {
                     .isBetween(RECORDS * 1_000L, RECORDS * 1_200L)
                     .isEqualTo(tier.remoteBytes() + tier.uploadLagBytes());
             assertThat(cluster.run("describe-topic", "acme.history"))
-                    .containsPattern("\\n0 +" + tier.localStartOffset() + " +" + tier.uploadedEndOffset() + " +\\d+ +"
+                    .containsPattern("\\n +0 +" + tier.localStartOffset() + " +" + tier.uploadedEndOffset() + " +\\d+ +"
                             + tier.remoteBytes() + " +" + tier.uploadLagBytes() + " +-");
             assertThat(cluster.run("describe-topic", "acme.history", "-o", "json"))
                     .containsPattern("\"remote_bytes\": ?" + tier.remoteBytes());
