@@ -9,6 +9,7 @@ import io.gq.core.service.MaintenanceService;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.FinalizeUpgradeRequest;
 import io.gq.proto.v1.InspectBrokerResponse;
+import io.gq.proto.v1.ObjectCheck;
 import io.gq.proto.v1.RecoverPartitionRequest;
 import io.gq.proto.v1.RecoverPartitionResponse;
 import io.gq.proto.v1.ReplicaStatus;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,7 @@ public record BrokerMaintenance(
         implements MaintenanceService {
 
     private static final int LEADER_WAIT_MS = 30_000;
+    private static final int READ_OBJECTS_TIMEOUT_MS = 12 * 3_600_000;
 
     @Override
     public CompletableFuture<Inspected> inspect(Principal principal) {
@@ -61,18 +64,34 @@ public record BrokerMaintenance(
                         .map(failed -> new Inspection.FailedConnection(
                                 failed.getNodeId(), failed.getListener(), failed.getAddress(), failed.getCause()))
                         .toList(),
-                report.getCorruptReplicasList());
+                report.getCorruptReplicasList(),
+                report.getTieringFailedCount() == 0
+                        ? null
+                        : new Inspection.TieringFailure(report.getTieringFailedList(), report.getTieringFailure()));
     }
 
     @Override
-    public CompletableFuture<List<String>> verify(Principal principal, String topic, int partition) {
+    public CompletableFuture<List<String>> verify(
+            Principal principal, String topic, int partition, boolean readObjects) {
         new OperatorAccess(authorizer).read(principal);
         VerifyPartitionRequest request = VerifyPartitionRequest.newBuilder()
                 .setTopic(topic)
                 .setPartition(partition)
+                .setReadObjects(readObjects)
+                .setTimeoutMs(readObjects ? READ_OBJECTS_TIMEOUT_MS : 0)
                 .build();
         return run(() -> operators.verification().verify(request))
-                .thenApply(response -> problems(response.getReplicasList()));
+                .thenApply(response -> Stream.concat(
+                                problems(response.getReplicasList()).stream(), problems(response.getObjects()).stream())
+                        .toList());
+    }
+
+    private static List<String> problems(ObjectCheck objects) {
+        List<String> problems = new ArrayList<>(objects.getDamageList());
+        if (!objects.getError().isEmpty()) {
+            problems.add("Not all objects were verified: " + objects.getError());
+        }
+        return problems;
     }
 
     static List<String> problems(List<ReplicaVerification> replicas) {

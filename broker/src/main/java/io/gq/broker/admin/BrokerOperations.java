@@ -15,10 +15,13 @@ import io.gq.core.service.OperationsService;
 import io.gq.core.service.OperationsService.Rates;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReplicaState;
+import io.gq.core.service.TierState;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.PartitionView;
+import io.gq.partition.machine.TierStatus;
 import io.gq.partition.state.transaction.OpenTransaction;
 import io.gq.proto.v1.ReplicaStatus;
+import io.gq.proto.v1.TierInfo;
 import io.gq.proto.v1.TransferLeaderRequest;
 import java.util.Comparator;
 import java.util.List;
@@ -91,12 +94,15 @@ public record BrokerOperations(
                 .map(OpenTransaction::transactionalId)
                 .filter(id -> authorizer.allows(principal, Operation.DESCRIBE, Resource.transactionalId(id)))
                 .orElse(null);
+        TierStatus tiers = log.tierStatus();
         return new Log(
                 replica.name().partition(),
                 log.logStartOffset(),
                 stableOffset,
                 endOffset,
+                tiers.totalBytes(),
                 log.bytes(),
+                tiers.remoteBytes(),
                 transactionalId);
     }
 
@@ -129,7 +135,19 @@ public record BrokerOperations(
                 status.getCatchingUp() ? -1 : status.getHighWatermark(),
                 status.getBytes(),
                 status.getDiskFull(),
-                status.getError());
+                status.getError(),
+                status.hasTier() ? tier(status.getTier()) : null);
+    }
+
+    private static TierState tier(TierInfo info) {
+        return new TierState(
+                info.getLocalStartOffset(),
+                info.getUploadedEndOffset(),
+                info.getRemoteBytes(),
+                info.getUploadLagBytes(),
+                info.getTotalBytes(),
+                info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.getHeldOffset()),
+                info.getFailure());
     }
 
     @Override

@@ -34,6 +34,12 @@ public final class PartitionVerification {
     private static final int ATTEMPTS = 3;
     private static final Set<String> WHOLE = Set.of("LEADER", "FOLLOWER", "CANDIDATE", "LEARNER");
 
+    private enum ObjectScope {
+        NONE,
+        LISTING,
+        CONTENTS
+    }
+
     private final Router router;
     private final ReplicaClient replicas;
     private final RandomGenerator random;
@@ -49,12 +55,13 @@ public final class PartitionVerification {
         PartitionImage partition =
                 Router.partition(router.topic(TopicSpec.named(request.getTopic())), request.getPartition());
         Duration timeout = request.getTimeoutMs() == 0 ? TIMEOUT : Duration.ofMillis(request.getTimeoutMs());
-        return verifyComparably(partition, 0, timeout, ATTEMPTS);
+        return verifyComparably(
+                partition, 0, request.getReadObjects() ? ObjectScope.CONTENTS : ObjectScope.LISTING, timeout, ATTEMPTS);
     }
 
     private CompletableFuture<VerifyPartitionResponse> verifyComparably(
-            PartitionImage partition, long fromMin, Duration timeout, int attempts) {
-        return verifyFrom(partition, fromMin, timeout).thenCompose(response -> {
+            PartitionImage partition, long fromMin, ObjectScope objects, Duration timeout, int attempts) {
+        return verifyFrom(partition, fromMin, objects, timeout).thenCompose(response -> {
             List<ReplicaVerification> read = response.getReplicasList().stream()
                     .filter(replica -> !replica.getDigest().isEmpty())
                     .toList();
@@ -62,19 +69,41 @@ public final class PartitionVerification {
                     .mapToLong(ReplicaVerification::getCleanTo)
                     .max()
                     .orElse(0);
-            boolean comparable = read.stream()
-                    .allMatch(replica -> replica.getCleanTo() == cleanTo
-                            && (!replica.getCompacting() || response.getFromOffset() >= cleanTo));
+            // A replica that has evicted or deleted records since it reported its start left them out of its digest.
+            long start = read.stream()
+                    .mapToLong(ReplicaVerification::getStartOffset)
+                    .max()
+                    .orElse(0);
+            boolean sameStart = start <= response.getFromOffset()
+                    || read.stream()
+                                    .map(ReplicaVerification::getDigest)
+                                    .distinct()
+                                    .count()
+                            == 1;
+            boolean comparable = sameStart
+                    && read.stream()
+                            .allMatch(replica -> replica.getCleanTo() == cleanTo
+                                    && (!replica.getCompacting() || response.getFromOffset() >= cleanTo));
             if (comparable) {
                 return CompletableFuture.completedFuture(response);
             }
             return attempts > 1
-                    ? verifyComparably(partition, cleanTo, timeout, attempts - 1)
+                    ? verifyComparably(
+                                    partition,
+                                    sameStart ? cleanTo : Math.max(cleanTo, start),
+                                    ObjectScope.NONE,
+                                    timeout,
+                                    attempts - 1)
+                            .thenApply(again -> response.hasObjects()
+                                    ? again.toBuilder()
+                                            .setObjects(response.getObjects())
+                                            .build()
+                                    : again)
                     : CompletableFuture.completedFuture(withoutDigests(response));
         });
     }
 
-    /** The replicas were checked, but compaction moves on faster than they can be compared. */
+    /** The replicas were checked, but compaction or eviction moves on faster than they can be compared. */
     private static VerifyPartitionResponse withoutDigests(VerifyPartitionResponse response) {
         VerifyPartitionResponse.Builder uncompared =
                 response.toBuilder().setFromOffset(Math.max(response.getFromOffset(), response.getToOffset()));
@@ -83,7 +112,7 @@ public final class PartitionVerification {
     }
 
     private CompletableFuture<VerifyPartitionResponse> verifyFrom(
-            PartitionImage partition, long fromMin, Duration timeout) {
+            PartitionImage partition, long fromMin, ObjectScope objects, Duration timeout) {
         List<CompletableFuture<ReplicaStatus>> asked = new ArrayList<>();
         for (NodeId node : partition.replicas()) {
             asked.add(replicas.describe(node, partition.group(), false)
@@ -92,7 +121,7 @@ public final class PartitionVerification {
         long token = random.nextLong(1, Long.MAX_VALUE);
         return all(asked)
                 .thenCompose(statuses -> markTables(partition.group(), statuses, token, timeout)
-                        .thenCompose(marked -> verify(partition, statuses, fromMin, token, marked, timeout)));
+                        .thenCompose(marked -> verify(partition, statuses, fromMin, objects, token, marked, timeout)));
     }
 
     /** Returns whether the marker was committed. Without it, tables are comparable only if the replicas are idle. */
@@ -125,12 +154,13 @@ public final class PartitionVerification {
             PartitionImage partition,
             List<ReplicaStatus> statuses,
             long fromMin,
+            ObjectScope objects,
             long token,
             boolean marked,
             Duration timeout) {
         List<ReplicaStatus> whole =
                 statuses.stream().filter(s -> WHOLE.contains(s.getRole())).toList();
-        long from = whole.stream().mapToLong(ReplicaStatus::getLogStartOffset).reduce(fromMin, Math::max);
+        long from = whole.stream().mapToLong(PartitionVerification::localStart).reduce(fromMin, Math::max);
         long to =
                 whole.stream().mapToLong(ReplicaStatus::getHighWatermark).min().orElse(0);
         VerifyReplicaRequest scope = VerifyReplicaRequest.newBuilder()
@@ -139,21 +169,46 @@ public final class PartitionVerification {
                 .setTableToken(token)
                 .setMarkerWaitMs(marked ? (int) MARKER_TIMEOUT.toMillis() : 0)
                 .build();
+        // One replica checks the objects. The leader expects none that retention has deleted.
+        Optional<ReplicaStatus> objectChecker = whole.stream()
+                .filter(status ->
+                        objects != ObjectScope.NONE && status.getTier().getRemoteBytes() > 0)
+                .max(Comparator.comparing(
+                                (ReplicaStatus status) -> status.getRole().equals("LEADER"))
+                        .thenComparingLong(ReplicaStatus::getCommitIndex));
+        VerifyReplicaRequest withObjects = scope.toBuilder()
+                .setObjectsTimeoutMs(
+                        (int) Math.max(1, timeout.toMillis() * 9 / 10)) // leaves time to report what it has found
+                .setReadObjects(objects == ObjectScope.CONTENTS)
+                .build();
         List<CompletableFuture<ReplicaVerification>> verified = new ArrayList<>();
         for (ReplicaStatus status : statuses) {
             NodeId node = new NodeId(status.getNodeId());
             verified.add(
                     whole.contains(status)
-                            ? replicas.verify(node, partition.group(), scope, timeout)
+                            ? replicas.verify(
+                                            node,
+                                            partition.group(),
+                                            objectChecker.equals(Optional.of(status)) ? withObjects : scope,
+                                            timeout)
                                     .exceptionally(failure -> refused(ReplicaAdmin.unreachable(node, failure)))
                             : CompletableFuture.completedFuture(refused(status)));
         }
-        return all(verified)
-                .thenApply(done -> VerifyPartitionResponse.newBuilder()
-                        .addAllReplicas(done)
-                        .setFromOffset(from)
-                        .setToOffset(to)
-                        .build());
+        return all(verified).thenApply(done -> {
+            VerifyPartitionResponse.Builder response =
+                    VerifyPartitionResponse.newBuilder().setFromOffset(from).setToOffset(to);
+            for (ReplicaVerification replica : done) {
+                if (replica.hasObjects()) {
+                    response.setObjects(replica.getObjects());
+                }
+                response.addReplicas(replica.toBuilder().clearObjects());
+            }
+            return response.build();
+        });
+    }
+
+    private static long localStart(ReplicaStatus status) {
+        return status.hasTier() ? status.getTier().getLocalStartOffset() : status.getLogStartOffset();
     }
 
     private static ReplicaVerification refused(ReplicaStatus status) {

@@ -7,10 +7,12 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.proto.v1.BrokerReport;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -33,12 +35,26 @@ public final class BrokerReports {
         return replicas.report(node, TIMEOUT);
     }
 
-    /** The size of each partition's largest replica among the brokers that respond. */
+    /** The size on disk of each partition's largest replica among the brokers that respond. */
     public CompletableFuture<Map<GroupId, Long>> sizes(ClusterImage image) {
+        return largest(image, BrokerReport::getReplicaBytesMap);
+    }
+
+    /** Like {@link #sizes}, but includes the records that are only in the object store. */
+    public CompletableFuture<Map<GroupId, Long>> totalSizes(ClusterImage image) {
+        return largest(image, report -> {
+            Map<String, Long> bytes = new HashMap<>(report.getReplicaBytesMap());
+            bytes.putAll(report.getTotalBytesMap());
+            return bytes;
+        });
+    }
+
+    private CompletableFuture<Map<GroupId, Long>> largest(
+            ClusterImage image, Function<BrokerReport, Map<String, Long>> reported) {
         Map<GroupId, Long> sizes = new ConcurrentHashMap<>();
         return CompletableFuture.allOf(reachable(image).stream()
                         .map(node -> of(node).exceptionally(failure -> BrokerReport.getDefaultInstance())
-                                .thenAccept(report -> report.getReplicaBytesMap()
+                                .thenAccept(report -> reported.apply(report)
                                         .forEach(
                                                 (group, bytes) -> sizes.merge(GroupId.parse(group), bytes, Math::max))))
                         .toArray(CompletableFuture[]::new))

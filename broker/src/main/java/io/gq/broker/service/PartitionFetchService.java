@@ -19,6 +19,7 @@ import io.gq.core.service.TopicSpec;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.machine.PartitionView;
+import io.gq.partition.machine.TierStatus;
 import io.gq.partition.tier.NotLocalException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,6 +195,21 @@ public final class PartitionFetchService implements FetchService {
         Leadership leadership = replica.group().leadership();
         if (at instanceof At.Earliest) {
             return new Listed(replica.view().logStartOffset(), -1, leadership.term(), null);
+        }
+        if (at instanceof At.EarliestLocal) {
+            return new Listed(replica.view().localStartOffset(), -1, leadership.term(), null);
+        }
+        if (at instanceof At.LatestTiered) {
+            TierStatus tiers = replica.view().tierStatus();
+            return new Listed(
+                    tiers.remoteBytes() > 0 ? tiers.uploadedEndOffset() - 1 : -1, -1, leadership.term(), null);
+        }
+        if (at instanceof At.EarliestPendingUpload) {
+            return new Listed(
+                    replica.uploads() ? replica.view().tierStatus().uploadedEndOffset() : -1,
+                    -1,
+                    leadership.term(),
+                    null);
         }
         long end = isolation == Isolation.READ_COMMITTED
                 ? replica.view().lastStableOffset()

@@ -147,7 +147,8 @@ final class ClusterText {
                                 replica.highWatermark(),
                                 replica.bytes(),
                                 replica.diskFull(),
-                                replica.error()))
+                                replica.error(),
+                                replica.tier()))
                         .toList());
     }
 }

@@ -10,7 +10,9 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordLimits;
 import io.gq.core.source.SourceCluster;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -94,19 +96,25 @@ final class DryRun {
 
     /** Validates the topics together, because each may fit a limit that their sum exceeds. */
     private Map<String, ValidatedLoad> validate(List<TopicPlan> pending) {
-        List<SettingsChange> changes = pending.stream()
-                .map(plan -> targets.change(plan.sourceTopic(), plan.target()))
-                .collect(Collectors.toCollection(ArrayList::new));
-        List<ValidatedLoad> results = validate(pending, changes);
-        boolean again = false;
-        for (int i = 0; i < changes.size(); i++) {
-            GqException error = results.get(i).error();
-            if (error != null && changes.get(i).mayExceedBatchLimit(error)) {
-                changes.set(i, changes.get(i).withBrokersBatchLimit());
-                again = true;
+        List<Deque<SettingsChange>> attempts = pending.stream()
+                .<Deque<SettingsChange>>map(plan -> new ArrayDeque<>(
+                        targets.change(plan.sourceTopic(), plan.target()).attempts()))
+                .toList();
+        List<ValidatedLoad> results;
+        boolean again;
+        do {
+            results = validate(pending, attempts.stream().map(Deque::getFirst).toList());
+            again = false;
+            for (int i = 0; i < pending.size(); i++) {
+                GqException error = results.get(i).error();
+                if (error != null
+                        && error.code() == ErrorCode.INVALID_CONFIG
+                        && attempts.get(i).size() > 1) {
+                    attempts.get(i).removeFirst();
+                    again = true;
+                }
             }
-        }
-        results = again ? validate(pending, changes) : results;
+        } while (again);
         Map<String, ValidatedLoad> byName = new LinkedHashMap<>();
         for (int i = 0; i < pending.size(); i++) {
             byName.put(pending.get(i).name(), results.get(i));

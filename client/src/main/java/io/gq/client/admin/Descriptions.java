@@ -2,13 +2,16 @@ package io.gq.client.admin;
 
 import io.gq.client.internal.Errors;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.TierState;
 import io.gq.proto.v1.BrokerInfo;
 import io.gq.proto.v1.DescribeClusterResponse;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.FinalizeUpgradeResponse;
 import io.gq.proto.v1.MeshPeer;
+import io.gq.proto.v1.ObjectCheck;
 import io.gq.proto.v1.RecoverPartitionResponse;
 import io.gq.proto.v1.ReplicaStatus;
+import io.gq.proto.v1.TierInfo;
 import io.gq.proto.v1.VerifyPartitionResponse;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +40,19 @@ final class Descriptions {
                 status.getVotedFor(),
                 status.getDiskFull(),
                 status.getDiskFreeBytes(),
-                status.getLastTerm());
+                status.getLastTerm(),
+                status.hasTier() ? tier(status.getTier()) : null);
+    }
+
+    private static TierState tier(TierInfo info) {
+        return new TierState(
+                info.getLocalStartOffset(),
+                info.getUploadedEndOffset(),
+                info.getRemoteBytes(),
+                info.getUploadLagBytes(),
+                info.getTotalBytes(),
+                info.getHeldBy().isEmpty() ? null : new TierState.Hold(info.getHeldBy(), info.getHeldOffset()),
+                info.getFailure());
     }
 
     static RecoveryPlan recovery(TopicPartition partition, RecoverPartitionResponse answer) {
@@ -74,7 +89,19 @@ final class Descriptions {
                                 r.getError(),
                                 r.getTableDigest(),
                                 r.getTableIndex()))
-                        .toList());
+                        .toList(),
+                answer.hasObjects() ? objects(answer.getObjects()) : null);
+    }
+
+    private static ObjectVerification objects(ObjectCheck check) {
+        return new ObjectVerification(
+                check.getObjects(),
+                check.getBytes(),
+                check.getRead(),
+                check.getDamaged(),
+                check.getDamageList(),
+                check.getUncatalogued(),
+                check.getError());
     }
 
     static ClusterDescription cluster(DescribeClusterResponse answer) {

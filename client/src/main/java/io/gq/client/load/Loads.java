@@ -11,6 +11,7 @@ import io.gq.client.internal.Errors;
 import io.gq.client.internal.LoadCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.BatchLimit;
+import io.gq.core.service.TieringSettings;
 import io.gq.proto.v1.CreateLoadingTopicRequest;
 import io.gq.proto.v1.DiscardTopicRequest;
 import io.gq.proto.v1.LoadGroupSettingsRequest;
@@ -117,6 +118,7 @@ public final class Loads {
     private static ValidateLoadRequest.Accepted accepted(TopicInfo topic, ValidateLoadRequest.Restored restored) {
         ValidateLoadRequest.Accepted.Builder accepted = ValidateLoadRequest.Accepted.newBuilder()
                 .setName(topic.getName())
+                .setTiered(TieringSettings.isTiered(topic.getConfigMap()))
                 .addAllRoutes(restored.getRoutesList());
         for (int i = 0; i < topic.getPartitionsCount(); i++) {
             accepted.addPartitionsBuilder()

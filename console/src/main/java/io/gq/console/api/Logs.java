@@ -34,6 +34,8 @@ final class Logs {
             long start,
             long end,
             long bytes,
+            long localBytes,
+            long remoteBytes,
             long waiting,
             @Nullable String transaction) {
 
@@ -91,6 +93,8 @@ final class Logs {
                                 log.startOffset(),
                                 log.endOffset(),
                                 log.bytes(),
+                                log.localBytes(),
+                                log.remoteBytes(),
                                 log.endOffset() - log.stableOffset(),
                                 log.transactionalId())))
                 .toList());

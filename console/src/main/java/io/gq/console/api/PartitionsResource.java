@@ -20,6 +20,7 @@ import io.gq.core.service.ClusterService;
 import io.gq.core.service.LeaderDiagnosis;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReplicaState;
+import io.gq.core.service.TierState;
 import io.gq.core.service.TopicDescription;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -44,9 +45,19 @@ record PartitionsResource(Cluster cluster, Operations operations) {
             @Nullable Long startOffset,
             @Nullable Long endOffset,
             @Nullable Long bytes,
+            @Nullable PartitionTier tier,
             boolean healthy,
             String diagnosis,
             List<Replica> replicas) {}
+
+    private record PartitionTier(
+            long localStartOffset,
+            long uploadedEndOffset,
+            long localBytes,
+            long remoteBytes,
+            long uploadLagBytes,
+            TierState.@Nullable Hold hold,
+            @Nullable String failure) {}
 
     private record Replica(
             int broker,
@@ -173,10 +184,32 @@ record PartitionsResource(Cluster cluster, Operations operations) {
                 partition.leaderTerm(),
                 furthest.map(ReplicaState::logStartOffset).orElse(null),
                 furthest.map(ReplicaState::highWatermark).orElse(null),
-                furthest.map(ReplicaState::bytes).orElse(null),
+                furthest.map(ReplicaState::totalBytes).orElse(null),
+                // Only the leader knows why uploads fail.
+                states.stream()
+                        .filter(known)
+                        .filter(state -> state.role().equals("LEADER"))
+                        .findFirst()
+                        .or(() -> furthest)
+                        .map(PartitionsResource::tier)
+                        .orElse(null),
                 diagnosis.healthy(),
                 diagnosis.sentence(),
                 replicas);
+    }
+
+    private static @Nullable PartitionTier tier(ReplicaState state) {
+        TierState tier = state.tier();
+        return tier == null
+                ? null
+                : new PartitionTier(
+                        tier.localStartOffset(),
+                        tier.uploadedEndOffset(),
+                        state.bytes(),
+                        tier.remoteBytes(),
+                        tier.uploadLagBytes(),
+                        tier.hold(),
+                        Texts.orNull(tier.failure()));
     }
 
     private CompletableFuture<?> transfer(Request request) {

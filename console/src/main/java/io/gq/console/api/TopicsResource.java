@@ -17,6 +17,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
+import io.gq.core.service.TieringSettings;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
 import java.util.Comparator;
@@ -43,9 +44,12 @@ record TopicsResource(Cluster cluster, Logs logs) {
             @Nullable String source,
             @Nullable Long records,
             @Nullable Long bytes,
+            @Nullable TierSizes tier,
             @Nullable Map<String, String> config,
             @Nullable List<String> queues,
             @Nullable String addPartitionsWarning) {}
+
+    private record TierSizes(long localBytes, long remoteBytes, long uploadLagBytes) {}
 
     private record NewTopic(
             int partitions, int replicas, @Nullable Map<String, String> config, boolean dryRun) {}
@@ -157,12 +161,25 @@ record TopicsResource(Cluster cluster, Logs logs) {
                         ? own.stream().mapToLong(log -> log.end() - log.start()).sum()
                         : null,
                 complete ? own.stream().mapToLong(Logs.Log::bytes).sum() : null,
+                complete ? tier(topic, own) : null,
                 queues == null ? null : topic.config(),
                 queues,
                 queues == null
                         ? null
                         : KeyPlacement.addPartitionsWarning(topic.name(), topic.config())
                                 .orElse(null));
+    }
+
+    private static @Nullable TierSizes tier(TopicDescription topic, List<Logs.Log> logs) {
+        boolean tiered = TieringSettings.isTiered(topic.config());
+        long remoteBytes = logs.stream().mapToLong(Logs.Log::remoteBytes).sum();
+        if (!tiered && remoteBytes == 0) {
+            return null;
+        }
+        return new TierSizes(
+                logs.stream().mapToLong(Logs.Log::localBytes).sum(),
+                remoteBytes,
+                tiered ? logs.stream().mapToLong(Logs.Log::bytes).sum() - remoteBytes : 0);
     }
 
     private CompletableFuture<?> create(Request request) {

@@ -23,6 +23,7 @@ public record DoctorReport(List<Check> checks) {
                 new Check("replicas", RedundancyChecks.replicas(survey)),
                 new Check("racks", RackCheck.racks(survey)),
                 new Check("disks", MachineChecks.disks(survey)),
+                new Check("tiering", TieringCheck.tiering(survey)),
                 new Check("clocks", MachineChecks.clocks(survey)),
                 new Check("files", MachineChecks.files(survey)),
                 new Check("versions", ConsistencyChecks.versions(survey)),

@@ -1,6 +1,7 @@
 package io.gq.core.doctor;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A broker's report on its machine.
@@ -8,6 +9,7 @@ import java.util.List;
  * @param filesMax its limit on open files, or 0 if unknown
  * @param unreachable the listeners of other brokers to which it could not connect
  * @param corruptReplicas the partitions whose replica on it was found corrupt, and is not being rebuilt yet
+ * @param tiering null if none of the partitions that it leads fails to use the object store
  */
 public record Inspection(
         int node,
@@ -18,7 +20,8 @@ public record Inspection(
         int replicasRebuilding,
         int replicasDistrusted,
         List<FailedConnection> unreachable,
-        List<String> corruptReplicas) {
+        List<String> corruptReplicas,
+        @Nullable TieringFailure tiering) {
 
     /** How far the broker's wall clock is ahead of the observer's, give or take {@code uncertaintyMs}. */
     public record ClockOffset(long aheadMs, long uncertaintyMs) {
@@ -36,6 +39,13 @@ public record Inspection(
 
     public record FailedConnection(int node, String listener, String address, String cause) {}
 
+    /**
+     * Partitions that cannot upload to or delete from the object store.
+     *
+     * @param cause that of the first one
+     */
+    public record TieringFailure(List<String> partitions, String cause) {}
+
     public Inspection withClock(ClockOffset offset) {
         return new Inspection(
                 node,
@@ -46,6 +56,7 @@ public record Inspection(
                 replicasRebuilding,
                 replicasDistrusted,
                 unreachable,
-                corruptReplicas);
+                corruptReplicas,
+                tiering);
     }
 }
