@@ -27,6 +27,7 @@ import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BeginMoveSteps;
 import io.gq.proto.v1.BrokerRun;
 import io.gq.proto.v1.ChangeRoute;
+import io.gq.proto.v1.ChangeTiering;
 import io.gq.proto.v1.ConfirmDeletion;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.CreateTopicCommand;
@@ -258,6 +259,12 @@ class ControllerGoldenTest {
         commands.put(
                 "SKIP_TO_VERSION",
                 at(15_000).setNeedsFeatureLevel(4).setSkipToVersion(15_000).build());
+        commands.put(
+                "CHANGE_TIERING",
+                at(15_000)
+                        .setNeedsFeatureLevel(4)
+                        .setChangeTiering(ChangeTiering.newBuilder().setSetMarker("m"))
+                        .build());
         commands.put(
                 "RECORD_BACKUP_MS",
                 at(16_000).setNeedsFeatureLevel(3).setRecordBackupMs(15_500).build());

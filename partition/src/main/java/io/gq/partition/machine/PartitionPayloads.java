@@ -33,7 +33,7 @@ final class PartitionPayloads implements PayloadStore {
                     ByteBuffer carried = append.payload();
                     yield log.write(append.stored(term, index), carried == null ? payload : carried);
                 }
-                case ASSIGN, ROUTING, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF ->
+                case ASSIGN, ROUTING, TIER, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF ->
                     CompletableFuture.failedFuture(
                             new IllegalArgumentException("entry " + index + ": payload without batches"));
             };

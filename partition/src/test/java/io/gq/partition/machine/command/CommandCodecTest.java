@@ -23,6 +23,7 @@ import io.gq.partition.state.queue.QueueCommand;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.route.RouteCommand;
 import io.gq.partition.state.route.RouteMark;
+import io.gq.partition.state.tier.TierCommand;
 import io.gq.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -111,6 +112,7 @@ class CommandCodecTest {
     void shouldKeepTheKindOfEveryCommand(PartitionCommand.Kind kind) throws Exception {
         PartitionCommand command = switch (kind) {
             case ROUTING -> new PartitionCommand.Routing(9, new RouteCommand.Advance(ROUTE, 3));
+            case TIER -> new PartitionCommand.Tier(9, new TierCommand.Evict(3));
             case APPEND -> APPEND;
             case TRIM -> TRIM;
             case QUEUE -> QUEUE;
