@@ -66,6 +66,22 @@ class PartitionScheduleTest {
         assertFails(partition.dispatcher.delete("n"), ErrorCode.UNKNOWN_SCHEDULE);
     }
 
+    /** The SDK repeats a put whose response was lost. */
+    @Test
+    void shouldNotRepeatAFiringThatFellBetweenTwoAttemptsOfAPut() {
+        partition.sender = (source, target, firings) -> other.dispatcher.receive(firings);
+        Record dueNow = record("tick", BrokerHeaders.EVERY, 10_000, BrokerHeaders.DELIVER_AT, partition.clock.millis());
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            put("here", 0, dueNow).join();
+            put("there", 1, dueNow).join();
+            partition.pass(1_000);
+        }
+
+        assertThat(partition.values()).containsExactly("tick");
+        assertThat(other.values()).containsExactly("tick");
+    }
+
     @Test
     void shouldReportNothingAsAbsentThatANewLeaderMayHave() {
         partition.group.barrier = CompletableFuture.failedFuture(new BrokerException(ErrorCode.TIMEOUT, "no majority"));
