@@ -16,6 +16,7 @@ import io.gq.broker.peer.Connector;
 import io.gq.broker.peer.ForwardingClient;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerClients;
+import io.gq.broker.schedules.CronCalendar;
 import io.gq.broker.tls.Certificates;
 import io.gq.console.HttpEnvironment;
 import io.gq.console.HttpListener;
@@ -25,9 +26,11 @@ import io.gq.console.cluster.Backend;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.OperationsService;
+import io.gq.partition.state.delay.TimedBatch;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +104,10 @@ final class NodeApi implements AutoCloseable {
                         runtime.threads().calls()),
                 node.configService(),
                 metrics.frontDoor()::produceReceived,
+                batch -> {
+                    var unused =
+                            TimedBatch.of(batch, OptionalLong.of(runtime.clock().millis()), new CronCalendar());
+                },
                 peers,
                 workers,
                 runtime.scheduler(),

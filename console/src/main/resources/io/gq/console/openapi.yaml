@@ -355,8 +355,8 @@ paths:
       summary: Write up to 1,000 records
       description: >-
         Records without a key or partition share one partition, and each partition keeps the order of the items. Nothing is written
-        if an item is malformed, too large, or lacks the key that a compacted topic needs. After another error, such as an invalid
-        cron expression in a header, some records may have been written, so a retry can duplicate them unless the topic deduplicates.
+        if an item is malformed or too large, has an invalid header, or lacks the key that a compacted topic needs. After another
+        error, such as a full disk, some records may have been written, so a retry can duplicate them unless the topic deduplicates.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewRecords"}}}

@@ -8,6 +8,7 @@ import io.gq.console.http.Failures;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.Compression;
+import io.gq.core.record.InvalidRecordsException;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.service.Principal;
@@ -39,7 +40,7 @@ final class BulkWriter {
         append = cluster.defineWrite("records.append-all", Append.class, new TypeReference<>() {}, this::localAppend);
     }
 
-    /** Returns the indexes of the records that deduplication already knew. Writes nothing if one of the records is too large or lacks a required key. */
+    /** Returns the indexes of the records that deduplication already knew. Writes nothing if one of the records is too large, has an invalid header or lacks a required key. */
     CompletableFuture<Set<Integer>> write(Principal principal, String name, List<RecordDraft> records) {
         TopicDescription topic = cluster.topic(principal, name);
         requireKeys(topic, records);
@@ -106,10 +107,26 @@ final class BulkWriter {
                 builder.append(nowMs, record.key(), record.value(), record.headers());
             }
             ByteBuffer batch = RecordDraft.limited("item " + indexes.get(from), builder.build(), bytesMax);
-            parts.add(new Part(new Append(topic.name(), partition, batch), indexes.subList(from, to)));
+            List<Integer> included = indexes.subList(from, to);
+            checkHeaders(batch, included);
+            parts.add(new Part(new Append(topic.name(), partition, batch), included));
             from = to;
         }
         return parts;
+    }
+
+    private void checkHeaders(ByteBuffer batch, List<Integer> indexes) {
+        if (!RecordBatch.at(batch, batch.position()).asks()) {
+            return;
+        }
+        try {
+            cluster.backend().headerCheck().accept(batch.duplicate());
+        } catch (InvalidRecordsException e) {
+            InvalidRecordsException.Fault fault = e.faults().get(0);
+            // The caller does not know the record's number in the batch.
+            String reason = fault.message().replaceFirst("^record \\d+, ", "");
+            throw Failures.inItem(indexes.get(fault.index()), new BrokerException(e.code(), reason, e));
+        }
     }
 
     private CompletableFuture<List<Integer>> localAppend(Principal principal, Append request) {

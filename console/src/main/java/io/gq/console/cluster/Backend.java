@@ -7,8 +7,10 @@ import io.gq.core.service.MaintenanceService;
 import io.gq.core.service.OperationsService;
 import io.gq.core.service.Services;
 import io.gq.core.time.Scheduler;
+import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -17,6 +19,7 @@ import java.util.random.RandomGenerator;
  * What the REST API needs from its broker. All services authorize their callers.
  *
  * @param producedBytes counts a batch that was written over HTTP
+ * @param headerCheck throws what a leader would reject the broker headers of a batch with
  * @param workers a bounded pool
  * @param random cryptographically strong, because it generates passwords, and thread-safe
  */
@@ -28,6 +31,7 @@ public record Backend(
         MaintenanceService maintenance,
         ConfigService config,
         IntConsumer producedBytes,
+        Consumer<ByteBuffer> headerCheck,
         Peers peers,
         Executor workers,
         Scheduler scheduler,

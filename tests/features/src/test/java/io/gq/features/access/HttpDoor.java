@@ -72,7 +72,7 @@ record HttpDoor(SecuredCluster cluster, int node) implements Door {
     public List<Call> calls() {
         // Defining the routes uses no service.
         Routes routes = RestApi.create(
-                        new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null))
+                        new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null))
                 .routes();
         return routes.all().stream()
                 .map(route -> new Call(name(route), "", token -> send(route, token)))

@@ -99,6 +99,27 @@ class RestOperatorTest {
     }
 
     @Test
+    void shouldWriteNothingIfALeaderWouldRejectAHeader(ClusterFixture cluster) {
+        Api api = new Api(cluster.node(1));
+        api.send(201, "PUT", "/topics/headed", "{'partitions':2}");
+
+        Map.of("gq-cron", "often", "gq-deliver-at", "9000000000000").forEach((name, value) -> {
+            String invalid = "{'partition':1,'headers':[{'name':'" + name + "','value':'" + value + "'}]}";
+            JsonNode rejected = api.post(
+                    400, "/topics/headed/produce", "{'items':[{'partition':0},{'partition':1}," + invalid + "]}");
+
+            assertThat(rejected.get("detail").asText())
+                    .startsWith("item 2: ")
+                    .contains(value)
+                    .doesNotContain("record 1");
+        });
+        assertThat(api.post(201, "/topics/headed/records", "{'partition':0}")
+                        .get("offset")
+                        .asInt())
+                .isZero();
+    }
+
+    @Test
     void shouldRejectAScheduleWithoutAKeyForACompactedTopic(ClusterFixture cluster) {
         Api api = new Api(cluster.node(1));
         api.send(201, "PUT", "/topics/ticks", "{'partitions':1,'config':{'cleanup_policy':'compact'}}");
