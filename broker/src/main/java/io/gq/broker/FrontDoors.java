@@ -30,7 +30,6 @@ import io.gq.core.service.Services;
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.GroupsGrpc;
-import io.gq.proto.v1.IssuersGrpc;
 import io.gq.proto.v1.SecurityGrpc;
 import io.grpc.BindableService;
 import java.io.IOException;
@@ -159,7 +158,7 @@ final class FrontDoors {
                 DryRunMethods.of(records, BrokerGrpc.getProduceMethod(), BrokerGrpc.getAllocateProducerIdMethod()),
                 DryRunMethods.of(
                         new SecurityEndpoint(
-                                node.dryRunSecurity().admin(), node.quotas().tenants()::usage),
+                                node.dryRunSecurity(), node.quotas().tenants()::usage),
                         SecurityGrpc.getSetModeMethod(),
                         SecurityGrpc.getCreateUserMethod(),
                         SecurityGrpc.getAlterUserMethod(),
@@ -172,10 +171,6 @@ final class FrontDoors {
                         SecurityGrpc.getAlterQuotaMethod(),
                         SecurityGrpc.getPutTenantMethod(),
                         SecurityGrpc.getDeleteTenantMethod()),
-                DryRunMethods.of(
-                        new IssuersEndpoint(node.dryRunSecurity().issuers()),
-                        IssuersGrpc.getPutMethod(),
-                        IssuersGrpc.getDeleteMethod()),
                 DryRunMethods.of(
                         admin,
                         AdminGrpc.getCreateTopicMethod(),

@@ -29,6 +29,7 @@ import io.gq.core.Feature;
 import io.gq.core.security.AuditSink;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Passwords;
+import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Principal;
@@ -149,8 +150,8 @@ final class NodeSecurity {
                 : Optional.empty();
     }
 
-    /** The services for the listeners, and the ones that serve dry runs. */
-    record Started(SecurityServices services, SecurityServices dryRuns) {}
+    /** The services for the listeners, and the one that serves dry runs. */
+    record Started(SecurityServices services, SecurityAdminService dryRuns) {}
 
     /** Starts to follow the cluster's security state. Call it once. */
     Started start(ControllerProposals proposals, MetadataChanges metadata) {
@@ -174,17 +175,14 @@ final class NodeSecurity {
                 this::peerIdentities,
                 peersSecured ? Optional.empty() : Optional.of(SecurityConfig.PEER_REQUIREMENTS),
                 exposed);
-        return new Started(services(settings, changes), services(settings, changes.dryRun(state, runtime.clock())));
-    }
-
-    private SecurityServices services(SecurityAdmin.Settings settings, SecurityChanges changes) {
-        return new SecurityServices(
+        SecurityServices services = new SecurityServices(
                 logins,
                 authorizer,
                 new SecurityAdmin(env, settings, state, changes),
                 new IssuerAdmin(env, state, changes, issuers.keys(), issuers.verifier()),
                 issuers.codeFlow().map(logins::signIn),
                 audit);
+        return new Started(services, new SecurityAdmin(env, settings, state, changes.dryRun(state, runtime.clock())));
     }
 
     private void initialize(InitialSecurity initial) {

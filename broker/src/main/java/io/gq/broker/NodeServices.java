@@ -59,6 +59,7 @@ import io.gq.broker.service.RunMode;
 import io.gq.broker.transactions.NodeTransactions;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.security.Authorizer;
+import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.ActivityService;
 import io.gq.core.service.ByteBudget;
@@ -245,7 +246,7 @@ final class NodeServices {
         return security.services();
     }
 
-    SecurityServices dryRunSecurity() {
+    SecurityAdminService dryRunSecurity() {
         return security.dryRuns();
     }
 
