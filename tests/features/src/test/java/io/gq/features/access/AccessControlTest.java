@@ -164,6 +164,7 @@ class AccessControlTest {
                         "/groups",
                         "/moves",
                         "/acls",
+                        "/issuers",
                         "/settings")
                 .forEach(path -> state.add(cluster.admin("GET", path, "").replaceAll("_ms\":\\d+", "")));
         return state;
