@@ -134,7 +134,8 @@ public final class CommonOptions {
                 SILENCE,
                 () -> unreachable
                         .get()
-                        .map(reason -> reason.getMessage() + "; retrying for up to " + Values.text(limit)
+                        .map(reason -> String.valueOf(reason.getMessage()).replaceFirst("\\.$", "")
+                                + "; retrying for up to " + Values.text(limit)
                                 + hint(reason).map(hint -> "\nhint: " + hint).orElse("")),
                 message -> remark(terminal, message));
     }
