@@ -136,7 +136,7 @@ final class ApiRouter {
             dispatch(route, context, new Caller.Unidentified(Principal.anonymous(HttpAuthenticator.origin(request))));
             return;
         }
-        CompletableFuture<Caller> caller = authenticator.authenticate(request);
+        CompletableFuture<Caller> caller = authenticator.authenticate(request, route);
         if (caller.isDone()) {
             dispatch(route, context, caller.join());
             return;

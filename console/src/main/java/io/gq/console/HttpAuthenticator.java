@@ -6,10 +6,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.console.http.Credentials;
 import io.gq.console.http.Redirect;
+import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.AuthenticationService;
+import io.gq.core.security.SecurityMode;
 import io.gq.core.security.Session;
 import io.gq.core.service.Origin;
 import io.vertx.core.http.HttpServerRequest;
@@ -50,7 +52,7 @@ final class HttpAuthenticator {
     }
 
     /** Throws or fails with UNAUTHENTICATED. Must be called on the event loop. */
-    CompletableFuture<Caller> authenticate(HttpServerRequest request) {
+    CompletableFuture<Caller> authenticate(HttpServerRequest request, Routes.Route route) {
         Origin origin = origin(request);
         String authorization = request.getHeader("Authorization");
         // Other schemes are meant for a proxy in front of the broker.
@@ -73,7 +75,14 @@ final class HttpAuthenticator {
         if (request.getHeader(CSRF_HEADER) != null) {
             throw unauthenticated("The session has ended. Log in again.");
         }
-        return completedFuture(new Caller.Direct(authentication.connect(origin, certificate(request))));
+        Optional<X509Certificate> certificate = certificate(request);
+        // The login page asks whether it is needed, which must not be audited as a failed login.
+        if (route.path().equals(Routes.SESSION)
+                && certificate.isEmpty()
+                && authentication.mode() == SecurityMode.ENFORCED) {
+            throw unauthenticated(AuthenticationService.LOGIN_REQUIRED);
+        }
+        return completedFuture(new Caller.Direct(authentication.connect(origin, certificate)));
     }
 
     private void checkCsrfToken(HttpServerRequest request, Caller.Browser caller) {

@@ -102,7 +102,7 @@ public record BrokerMaintenance(
     @Override
     public CompletableFuture<Recovery> recover(
             Principal principal, TopicPartition partition, boolean allowMissing, @Nullable List<Trusted> approved) {
-        new OperatorAccess(authorizer).change(principal);
+        new OperatorAccess(authorizer).change(approved == null ? principal.inDryRun() : principal);
         RecoverPartitionRequest.Builder request = RecoverPartitionRequest.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
@@ -134,7 +134,7 @@ public record BrokerMaintenance(
 
     @Override
     public CompletableFuture<Upgrade> finalizeUpgrade(Principal principal, boolean dryRun) {
-        new OperatorAccess(authorizer).change(principal);
+        new OperatorAccess(authorizer).change(dryRun ? principal.inDryRun() : principal);
         return run(() -> operators
                         .upgrade()
                         .run(FinalizeUpgradeRequest.newBuilder()

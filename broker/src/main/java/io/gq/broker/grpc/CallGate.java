@@ -98,9 +98,7 @@ final class CallGate implements ServerInterceptor {
         try {
             Principal user = shared.principal();
             String method = call.getMethodDescriptor().getFullMethodName();
-            Principal caller = DryRunNames.real(method).equals(method)
-                    ? user
-                    : user.at(user.origin().forDryRun());
+            Principal caller = DryRunNames.real(method).equals(method) ? user : user.inDryRun();
             connection.client().identify(user, headers.get(USER_AGENT));
             authorizer.admit(caller);
             if (access == MethodTable.Access.OPERATOR) {

@@ -33,7 +33,8 @@ record AuthorizedLoads(Permissions permissions, LoadService service) implements 
     }
 
     @Override
-    public ValidateLoadResponse validate(Principal principal, ValidateLoadRequest request) {
+    public ValidateLoadResponse validate(Principal caller, ValidateLoadRequest request) {
+        Principal principal = caller.inDryRun();
         request.getEarlierList().forEach(topic -> checkLoad(principal, TopicSpec.named(topic.getName())));
         for (ValidateLoadRequest.Topic planned : request.getTopicsList()) {
             TopicSpec topic = TopicSpec.named(planned.getName());

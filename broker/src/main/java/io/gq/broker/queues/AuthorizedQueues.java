@@ -37,7 +37,7 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
 
     @Override
     public void validate(Principal principal, NewQueue queue, int partitions) {
-        checkCreate(principal, queue);
+        checkCreate(principal.inDryRun(), queue);
         service.validate(principal, queue, partitions);
     }
 

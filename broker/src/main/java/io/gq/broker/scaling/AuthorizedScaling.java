@@ -19,7 +19,7 @@ record AuthorizedScaling(Authorizer authorizer, ScalingService service) implemen
 
     @Override
     public CompletableFuture<Plan> drain(Principal principal, NodeId node, boolean dryRun) {
-        authorizer.check(principal, Operation.ALTER, Resource.CLUSTER);
+        authorizer.check(dryRun ? principal.inDryRun() : principal, Operation.ALTER, Resource.CLUSTER);
         return service.drain(principal, node, dryRun);
     }
 
@@ -31,13 +31,13 @@ record AuthorizedScaling(Authorizer authorizer, ScalingService service) implemen
 
     @Override
     public CompletableFuture<Plan> remove(Principal principal, NodeId node, boolean dryRun) {
-        authorizer.check(principal, Operation.ALTER, Resource.CLUSTER);
+        authorizer.check(dryRun ? principal.inDryRun() : principal, Operation.ALTER, Resource.CLUSTER);
         return service.remove(principal, node, dryRun);
     }
 
     @Override
     public CompletableFuture<Plan> rebalance(Principal principal, int replicasMin, boolean dryRun) {
-        authorizer.check(principal, Operation.ALTER, Resource.CLUSTER);
+        authorizer.check(dryRun ? principal.inDryRun() : principal, Operation.ALTER, Resource.CLUSTER);
         return service.rebalance(principal, replicasMin, dryRun);
     }
 

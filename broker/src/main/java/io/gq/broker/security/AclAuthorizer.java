@@ -7,6 +7,7 @@ import io.gq.core.security.AuditEvent;
 import io.gq.core.security.AuditEvent.Kind;
 import io.gq.core.security.AuditEvent.Outcome;
 import io.gq.core.security.AuditSink;
+import io.gq.core.security.AuthenticationService;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
@@ -144,7 +145,7 @@ public final class AclAuthorizer implements Authorizer {
         return new BrokerException(
                 ErrorCode.UNAUTHENTICATED,
                 caller.isAnonymous()
-                        ? "This cluster requires a login with a password, token or client certificate."
+                        ? AuthenticationService.LOGIN_REQUIRED
                         : "The login of " + caller + " is no longer valid.");
     }
 

@@ -38,7 +38,7 @@ record AuthorizedCluster(Permissions permissions, ClusterService service) implem
                         .filter(topic -> mayDescribe(principal, topic.name()))
                         .toList()
                 : all.topics().stream()
-                        .map(topic -> orRefusal(principal, topic))
+                        .map(topic -> topic.name().isEmpty() ? topic : orRefusal(principal, topic))
                         .toList();
         return new Metadata(
                 all.clusterId(), all.controller(), all.imageVersion(), brokers(principal, listener, all), shown);

@@ -21,7 +21,8 @@ public record AuthorizedConfig(Authorizer authorizer, ConfigService service) imp
 
     @Override
     public CompletableFuture<List<BrokerSettings>> alter(Principal principal, Set<NodeId> nodes, Change change) {
-        authorizer.check(principal, Operation.ALTER_CONFIGS, Resource.CLUSTER);
+        authorizer.check(
+                change.validateOnly() ? principal.inDryRun() : principal, Operation.ALTER_CONFIGS, Resource.CLUSTER);
         return service.alter(principal, nodes, change);
     }
 }

@@ -111,7 +111,7 @@ record AuthorizedKafkaGroups(Permissions permissions, KafkaGroupService service)
     @Override
     public CompletableFuture<Void> alterSettings(
             Principal principal, String group, Map<String, String> set, List<String> unset, boolean validateOnly) {
-        permissions.checkGroupSettings(principal, group, set);
+        permissions.checkGroupSettings(validateOnly ? principal.inDryRun() : principal, group, set);
         return service.alterSettings(principal, group, set, unset, validateOnly);
     }
 

@@ -20,7 +20,7 @@ record AuthorizedStorage(Permissions permissions, StorageService service) implem
     @Override
     public CompletableFuture<Deletion> planDeletion(
             Principal principal, TopicSpec topic, int partition, OptionalLong beforeOffset) {
-        permissions.check(principal, Operation.DELETE, topic);
+        permissions.check(principal.inDryRun(), Operation.DELETE, topic);
         return service.planDeletion(principal, topic, partition, beforeOffset);
     }
 

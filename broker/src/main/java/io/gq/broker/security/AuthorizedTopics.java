@@ -25,7 +25,7 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
 
     @Override
     public TopicDescription preview(Principal principal, NewTopic topic) {
-        permissions.checkCreate(principal, topic.name());
+        permissions.checkCreate(principal.inDryRun(), topic.name());
         return service.preview(principal, topic);
     }
 
@@ -52,14 +52,14 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
     @Override
     public TopicDescription previewAddPartitions(
             Principal principal, String topic, int partitions, List<List<NodeId>> placement) {
-        check(principal, Operation.ALTER, topic);
+        check(principal.inDryRun(), Operation.ALTER, topic);
         return service.previewAddPartitions(principal, topic, partitions, placement);
     }
 
     @Override
     public TopicDescription previewAlter(
             Principal principal, String topic, Map<String, String> set, List<String> unset) {
-        check(principal, Operation.ALTER_CONFIGS, topic);
+        check(principal.inDryRun(), Operation.ALTER_CONFIGS, topic);
         return service.previewAlter(principal, topic, set, unset);
     }
 

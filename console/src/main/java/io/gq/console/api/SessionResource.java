@@ -34,9 +34,9 @@ record SessionResource(Cluster cluster) {
 
     void register(Routes routes) {
         routes.open("/about", request -> completedFuture(about()));
-        routes.get("/session", request -> completedFuture(describe(request)));
+        routes.get(Routes.SESSION, request -> completedFuture(describe(request)));
         routes.session(
-                "/session",
+                Routes.SESSION,
                 request -> request.logIn(Credentials.of(request)).thenApply(none -> describe(request)),
                 request -> {
                     request.logOut();

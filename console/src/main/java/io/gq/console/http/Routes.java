@@ -37,6 +37,8 @@ public final class Routes {
     /** The only route whose response has no time limit. */
     public static final String EVENTS = "/events";
 
+    public static final String SESSION = "/session";
+
     private final List<Route> routes = new ArrayList<>();
 
     public void get(String path, Handler handler, String... parameters) {

@@ -13,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface AuthenticationService {
 
+    /** Why an enforced cluster rejects an anonymous caller. */
+    String LOGIN_REQUIRED = "This cluster requires a login with a password, token or client certificate.";
+
     /** The cluster's mode, or ENFORCED while this broker cannot rule that out. */
     SecurityMode mode();
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ClusterService {
 
+    /** Makes {@link #metadata} report only the brokers, since no topic has the empty name. */
+    List<String> NO_TOPICS = List.of("");
+
     /** Needs no permission beyond that to connect. */
     Node node(Principal principal);
 

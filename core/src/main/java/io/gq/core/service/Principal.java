@@ -41,6 +41,11 @@ public record Principal(
         return new Principal(type, name, method, tokenId, other, roles);
     }
 
+    /** The same caller in a call that only checks a change, which the audit log notes. */
+    public Principal inDryRun() {
+        return at(origin.forDryRun());
+    }
+
     public boolean isAnonymous() {
         return method == LoginMethod.NONE;
     }
