@@ -4,15 +4,16 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/../tests/kafka/harness.sh"
 
-CLIENTS=java,java-kip848,librdkafka,kafkajs
-FAULTS=isolated,cut-from-leader,not-replicating,killed,stopped,rebuilt,drained
+CLIENTS=java,java-kip848,librdkafka,librdkafka-no-rack,kafkajs
+FAULTS=isolated,cut-from-leader,not-replicating,leader-isolated,killed,stopped,rebuilt,drained
 
 usage() {
   cat <<U
 usage: kafka-zones.sh [--short] [--clients NAME,...] [--faults NAME,...] [--port-offset P]
 
 Starts four brokers in three racks, and consumers that read from the follower in their rack. While that follower fails, they must move
-to the leader and back without waiting for their metadata to expire, and read every record once. kafkajs runs without faults.
+to the leader and back without waiting for their metadata to expire, and read every record once. They must also leave a leader
+that is isolated. kafkajs runs without faults.
 
   --clients NAME,...  Some of: ${CLIENTS//,/, }.
   --faults NAME,...   Any sequence of: ${FAULTS//,/, }.
@@ -40,7 +41,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --clients) clients=$2; shift 2 ;;
     --faults) faults=$2; shift 2 ;;
-    --short) clients=java,librdkafka faults=isolated,not-replicating,killed,rebuilt,drained; shift ;;
+    --short) clients=java,librdkafka faults=isolated,not-replicating,leader-isolated,killed,rebuilt,drained; shift ;;
     --port-offset) OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;

@@ -23,10 +23,12 @@ JVM = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dorg.slf4j.simpleLogger.
 
 def clients(cluster: Cluster) -> dict[str, tuple[Command, Config]]:
     java: Command = [*cluster.java, "-cp", f"{cluster.work / 'java'}:{cluster.kafka_jars}/*", "ClientDriver"]
+    confluent: Command = [sys.executable, cluster.root / "tests/kafka/python/confluent_driver.py"]
     return {
         "java": (java, {}),
         "java-kip848": (java, {"group.protocol": "consumer"}),
-        "librdkafka": ([sys.executable, cluster.root / "tests/kafka/python/confluent_driver.py"], {}),
+        "librdkafka": (confluent, {}),
+        "librdkafka-no-rack": (confluent, {"client.rack": ""}),
         "kafkajs": (["node", cluster.root / "tests/kafka/node/driver.mjs"], {}),
     }
 
@@ -38,7 +40,7 @@ def start_readers(cluster: Cluster, brokers: list[Broker], names: list[str], run
         readers.add(name, Driver(cluster, command, {}), config)
     readers.expect_senders(faults.FOLLOWER)
     readers.take_stalls()
-    print(f"passed: {', '.join(names)} read from the follower")
+    print(f"passed: {', '.join(readers.in_rack)} read from the follower")
     return readers
 
 

@@ -1,4 +1,7 @@
-"""What happens to broker 3, the follower in the consumers' rack. Each fault starts and ends with a steady follower."""
+"""What happens to broker 3, the follower in the consumers' rack, or to its leader.
+
+Each fault starts and ends with a steady follower.
+"""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -6,7 +9,7 @@ from dataclasses import dataclass
 from clients.cluster import Cluster, wait_for
 from zones.brokers import Broker
 from zones.network import Link, Network
-from zones.readers import Readers
+from zones.readers import WINDOW_RECORDS, Readers
 
 LEADER, FOLLOWER, SPARE = 1, 3, 4
 
@@ -47,6 +50,13 @@ def not_replicating(zones: Zones) -> None:
     zones.cut(lambda link: FOLLOWER in (link.source, link.target) and link.listener == "raft")
 
 
+def leader_isolated(zones: Zones) -> None:
+    """The producer and the consumers must find the new leader, although the old one still responds."""
+    with zones.network.cut(lambda link: LEADER in (link.source, link.target)):
+        zones.readers.await_records(WINDOW_RECORDS)
+    zones.readers.expect_senders(FOLLOWER)
+
+
 def killed(zones: Zones) -> None:
     zones.restart()
 
@@ -67,5 +77,5 @@ def drained(zones: Zones) -> None:
 
 BY_NAME = {
     fault.__name__.replace("_", "-"): fault
-    for fault in (isolated, cut_from_leader, not_replicating, killed, stopped, rebuilt, drained)
+    for fault in (isolated, cut_from_leader, not_replicating, leader_isolated, killed, stopped, rebuilt, drained)
 }

@@ -23,6 +23,7 @@ class Readers:
         self._cluster = cluster
         self._brokers = brokers
         self._running = running
+        self.in_rack: list[str] = []
         self._members: dict[str, Member] = {}
         self._sent: Counter[str] = Counter()
         self._progress: dict[str, tuple[int, float]] = {}
@@ -39,21 +40,24 @@ class Readers:
         topic = {"Name": name, "NumPartitions": -1, "ReplicationFactor": -1, "Assignments": assignment}
         created = self._cluster.call("CreateTopics", 4, Topics=[topic])["Topics"][0]
         expect(f"error code of {created}", created["ErrorCode"], 0)
-        member = self._running.enter_context(driver.consume(name, [name], config | {"client.rack": RACK}))
+        config = {"client.rack": RACK} | config
+        if config["client.rack"]:
+            self.in_rack.append(name)
+        member = self._running.enter_context(driver.consume(name, [name], config))
         with self._lock:
             self._members[name] = member
 
     def expect_senders(self, *nodes: int) -> None:
-        """Waits until every consumer gets new records, all of them from these brokers, while broker 1 leads."""
+        """Waits until all consumers get new records, in the rack only from these brokers, while broker 1 leads."""
 
         def holds() -> bool:
             led = self._leaders() == {1}
             before = self._fetched_bytes()
-            self._await_records(WINDOW_RECORDS)
+            self.await_records(WINDOW_RECORDS)
             senders = self._fetched_bytes() - before
             return (
                 led
-                and {topic for _, topic in senders} == self._members.keys()
+                and {topic for _, topic in senders} == set(self.in_rack)
                 and all(node in nodes for node, _ in senders)
                 and self._leaders() == {1}
             )
@@ -63,7 +67,7 @@ class Readers:
     def expect_every_record_once(self) -> None:
         self._stop_writing()
         expect("unacknowledged records", self._producer.flush(60), 0)
-        self._await_records(0)
+        self.await_records(0)
         for name, member in self._members.items():
             expect(f"records of {name}", member.values(), [str(number) for number in range(self._sent[name])])
 
@@ -73,7 +77,7 @@ class Readers:
             stalls, self._stalls = self._stalls, {}
         return stalls
 
-    def _await_records(self, more: int) -> None:
+    def await_records(self, more: int) -> None:
         for name, count in {name: self._sent[name] + more for name in self._members}.items():
             self._members[name].wait_for_records(count)
 
@@ -83,7 +87,7 @@ class Readers:
                 (broker.node, topic): int(count)
                 for broker in self._brokers
                 for topic, count in broker.fetched_bytes().items()
-                if topic in self._members
+                if topic in self.in_rack
             }
         )
 

@@ -15,6 +15,7 @@ public final class ConnectionState {
     private volatile @Nullable ByteBudget congested;
     private volatile int fetchBytesMax = Integer.MAX_VALUE;
     private volatile boolean namedRack;
+    private volatile @Nullable String closeReason;
 
     public ConnectionState(ClientConnection client) {
         this.client = client;
@@ -45,6 +46,15 @@ public final class ConnectionState {
 
     public void namedRack() {
         namedRack = true;
+    }
+
+    /** Closes the connection once the current request has its response. No later request is started. */
+    public void closeAfterResponse(String reason) {
+        closeReason = reason;
+    }
+
+    public Optional<String> closeReason() {
+        return Optional.ofNullable(closeReason);
     }
 
     /** Notes the budget of a partition that the connection has written to. */

@@ -3,7 +3,6 @@ package io.gq.kafka.group;
 import static io.gq.kafka.group.GroupFields.require;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.core.CoordinatorTopic;
 import io.gq.core.NodeId;
 import io.gq.core.service.Address;
 import io.gq.core.service.BrokerDescription;
@@ -14,6 +13,7 @@ import io.gq.kafka.api.ApiHandler;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaErrors;
 import io.gq.kafka.api.RequestContext;
+import io.gq.kafka.metadata.Isolation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +48,12 @@ record FindCoordinatorHandler(KafkaGroupService groups, TransactionService trans
                                     .setPort(address.port()));
                         },
                         FindCoordinatorHandler::failed)
-                .thenApply(found ->
-                        batched ? new FindCoordinatorResponseData().setCoordinators(found) : single(found.get(0)));
+                .thenApply(found -> {
+                    if (found.stream().anyMatch(one -> one.errorCode() == Errors.COORDINATOR_NOT_AVAILABLE.code())) {
+                        Isolation.of(cluster, context, ClusterService.NO_TOPICS).sendClientElsewhere(context);
+                    }
+                    return batched ? new FindCoordinatorResponseData().setCoordinators(found) : single(found.get(0));
+                });
     }
 
     private NodeId coordinator(RequestContext context, byte keyType, String key) {
@@ -62,10 +66,7 @@ record FindCoordinatorHandler(KafkaGroupService groups, TransactionService trans
     }
 
     private Address address(RequestContext context, NodeId node) {
-        return cluster
-                .metadata(context.principal(), context.listener(), List.of(CoordinatorTopic.NAME))
-                .brokers()
-                .stream()
+        return cluster.metadata(context.principal(), context.listener(), ClusterService.NO_TOPICS).brokers().stream()
                 .filter(broker -> broker.node().equals(node))
                 .findFirst()
                 .map(BrokerDescription::address)

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One snapshot of the cluster's metadata, as the clients of one listener can use it. */
 final class ClusterView {
+    private final Isolation isolation;
     private final ClusterService.Metadata metadata;
     private final Map<NodeId, Broker> reachable = new TreeMap<>();
     private final Set<NodeId> alive = new HashSet<>();
@@ -39,8 +40,9 @@ final class ClusterView {
             List<Integer> inSync,
             List<Integer> offline) {}
 
-    private ClusterView(ClusterService.Metadata metadata) {
-        this.metadata = metadata;
+    private ClusterView(Isolation isolation) {
+        this.isolation = isolation;
+        this.metadata = isolation.metadata();
         // A restarted broker can win an election before the controller has recorded that it is alive.
         for (ClusterService.TopicMetadata topic : metadata.topics()) {
             if (topic.topic() != null) {
@@ -68,21 +70,20 @@ final class ClusterView {
     }
 
     static ClusterView of(ClusterService cluster, RequestContext context, Collection<String> topics) {
-        // The service reads an empty list as "all topics"; no topic has the empty name.
-        return load(cluster, context, topics.isEmpty() ? List.of("") : List.copyOf(topics));
+        return load(cluster, context, topics.isEmpty() ? ClusterService.NO_TOPICS : List.copyOf(topics));
     }
 
     /** Clients would take an empty response for an empty cluster, whereas a closed connection sends them to another broker. */
     private static ClusterView load(ClusterService cluster, RequestContext context, List<String> topics) {
-        // A consumer asks the cut-off follower that rejected it for the leader, and forgets every omitted broker.
-        ClusterView view = new ClusterView(
-                context.connection().hasNamedRack()
-                        ? cluster.lastKnownMetadata(context.principal(), context.listener(), topics)
-                        : cluster.metadata(context.principal(), context.listener(), topics));
+        ClusterView view = new ClusterView(Isolation.of(cluster, context, topics));
         if (view.brokers().noneMatch(Broker::alive)) {
             throw new CloseConnectionException("no broker with this listener is known to be alive");
         }
         return view;
+    }
+
+    Isolation isolation() {
+        return isolation;
     }
 
     String clusterId() {

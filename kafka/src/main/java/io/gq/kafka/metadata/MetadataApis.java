@@ -79,6 +79,7 @@ public final class MetadataApis {
                 || (context.version() == 0 && request.topics().isEmpty())) {
             return StartupWait.view(env, context, () -> ClusterView.ofAllTopics(cluster, context))
                     .thenApply(view -> response(
+                            context,
                             view,
                             view.topics().values().stream()
                                     .filter(topic -> !isBeingCreated(Objects.requireNonNull(topic.topic())))
@@ -115,7 +116,7 @@ public final class MetadataApis {
 
     private CompletableFuture<MetadataResponseData> byNames(RequestContext context, List<String> names) {
         return StartupWait.view(env, context, () -> ClusterView.of(cluster, context, names))
-                .thenApply(view -> response(view, names));
+                .thenApply(view -> response(context, view, names));
     }
 
     private CompletableFuture<MetadataResponseData> byIds(RequestContext context, List<Uuid> ids) {
@@ -143,7 +144,8 @@ public final class MetadataApis {
         return Futures.each(created, name -> create(context, name), (name, failure) -> KafkaErrors.of(failure))
                 .thenApplyAsync(
                         errors -> {
-                            MetadataResponseData response = response(ClusterView.of(cluster, context, names), names);
+                            MetadataResponseData response =
+                                    response(context, ClusterView.of(cluster, context, names), names);
                             response.topics().stream()
                                     .filter(MetadataApis::isUnknown)
                                     .forEach(topic -> {
@@ -181,7 +183,7 @@ public final class MetadataApis {
                 .anyMatch(partition -> partition.starting() && env.admin().isOfNewTopic(partition.group()));
     }
 
-    private MetadataResponseData response(ClusterView view, Collection<String> names) {
+    private MetadataResponseData response(RequestContext context, ClusterView view, Collection<String> names) {
         MetadataResponseData response =
                 new MetadataResponseData().setClusterId(view.clusterId()).setControllerId(view.controllerId());
         view.brokers()
@@ -205,6 +207,9 @@ public final class MetadataApis {
                 }
                 for (TopicDescription.Partition described : topic.partitions()) {
                     ClusterView.Partition partition = view.partition(described);
+                    if (described.leader() == null) {
+                        view.isolation().sendClientElsewhere(context);
+                    }
                     result.partitions()
                             .add(new MetadataResponsePartition()
                                     .setPartitionIndex(described.partition())

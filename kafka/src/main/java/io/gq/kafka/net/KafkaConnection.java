@@ -170,7 +170,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /** Sends the responses that are due, and starts the requests that may run. */
     private void advance() {
         sendResponses();
-        gate.login().rejection().ifPresent(this::stopReading);
+        gate.login().rejection().or(handlerState::closeReason).ifPresent(this::stopReading);
         try {
             startRequests();
         } catch (MalformedRequestException e) {
