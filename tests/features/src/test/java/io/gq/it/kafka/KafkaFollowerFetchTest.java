@@ -2,12 +2,14 @@ package io.gq.it.kafka;
 
 import static io.gq.it.kafka.KafkaTestBroker.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.RawKafkaClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +25,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -256,22 +260,38 @@ class KafkaFollowerFetchTest {
             eventually(() -> assertThat(error(fetch(follower, topic.fetch(0).setRackId("c"))))
                     .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER));
 
-            try (RawKafkaClient other = new RawKafkaClient(follower.kafkaAddress())) {
-                eventually(() -> assertThat(other.call(metadata, 12, MetadataResponseData.class)
-                                .brokers())
-                        .hasSize(1));
+            eventually(KafkaFollowerFetchTest::assertDisconnectsWithoutACoordinator);
+            try (RawKafkaClient withoutRack = new RawKafkaClient(follower.kafkaAddress())) {
+                for (RawKafkaClient client : List.of(consumer, withoutRack)) {
+                    MetadataResponseData refreshed = client.call(metadata, 12, MetadataResponseData.class);
+                    assertThat(refreshed.brokers())
+                            .extracting(MetadataResponseBroker::nodeId)
+                            .containsExactly(1, 2, 3);
+                    assertThat(refreshed
+                                    .topics()
+                                    .find("idle")
+                                    .partitions()
+                                    .get(0)
+                                    .leaderId())
+                            .isEqualTo(1);
+                }
             }
-            MetadataResponseData refreshed = consumer.call(metadata, 12, MetadataResponseData.class);
-            assertThat(refreshed.brokers())
-                    .extracting(MetadataResponseBroker::nodeId)
-                    .containsExactly(1, 2, 3);
-            assertThat(refreshed.topics().find("idle").partitions().get(0).leaderId())
-                    .isEqualTo(1);
         } finally {
             leader.resume();
             cluster.node(2).resume();
         }
         eventually(() -> assertServes(follower, topic.fetch(0).setRackId("c")));
+    }
+
+    private static void assertDisconnectsWithoutACoordinator() {
+        FindCoordinatorRequestData request = new FindCoordinatorRequestData().setKey("readers");
+        try (RawKafkaClient client = new RawKafkaClient(follower.kafkaAddress())) {
+            assertThat(client.call(request, 3, FindCoordinatorResponseData.class)
+                            .errorCode())
+                    .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+            assertThatThrownBy(() -> client.call(request, 3, FindCoordinatorResponseData.class))
+                    .isInstanceOf(UncheckedIOException.class);
+        }
     }
 
     /** Creates a partition with one batch per value, and waits until its leader redirects to the follower. */
