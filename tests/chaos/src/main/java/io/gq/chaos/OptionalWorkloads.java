@@ -73,7 +73,7 @@ final class OptionalWorkloads implements AutoCloseable {
             reports.add(ControllerCheckpoints.report(testbed.cluster()));
         }
         if (plan.has(RunOption.TIERED)) {
-            reports.add(TieredStore.report(testbed.cluster()));
+            reports.add(TieredStore.report(testbed.cluster(), plan.partitions()));
         }
         for (Workload workload : workloads) {
             try (workload) {

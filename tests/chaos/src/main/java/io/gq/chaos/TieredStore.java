@@ -1,11 +1,16 @@
 package io.gq.chaos;
 
 import io.gq.chaos.workload.Workload;
+import io.gq.client.GqClient;
+import io.gq.client.admin.ObjectCheck;
+import io.gq.core.TopicPartition;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.testing.history.CheckResult;
+import io.gq.testing.history.FindingKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +19,8 @@ final class TieredStore {
 
     static final Map<String, String> TOPIC_CONFIG =
             Map.of("tiered", "true", "local_retention_ms", "2000", "local_retention_bytes", "65536");
+
+    private static final int SWEEP_WAIT_S = 60;
 
     private TieredStore() {}
 
@@ -33,13 +40,31 @@ final class TieredStore {
     }
 
     /** The standard checks have read every replica by now, so they have covered the evicted records. */
-    static Workload.Report report(ClusterFixture cluster) {
+    static Workload.Report report(ClusterFixture cluster, int partitions) {
         long bytes = Math.round(cluster.brokers().stream()
                 .mapToDouble(broker ->
                         broker.metric("gq_tier_downloaded_bytes_total").orElse(0.0))
                 .sum());
         CheckResult.Builder result = new CheckResult.Builder();
         result.expectSome("bytes read from the object store", bytes);
+        try (GqClient client = cluster.connect()) {
+            for (int partition = 0; partition < partitions; partition++) {
+                compare(client, new TopicPartition(ChaosRun.TOPIC, partition), result);
+            }
+        }
         return new Workload.Report(result.build(), "tiering: " + bytes + " bytes read from the store", List.of());
+    }
+
+    /** A new leader needs a deletion delay before it sweeps what its predecessor has left. */
+    private static void compare(GqClient client, TopicPartition partition, CheckResult.Builder result) {
+        for (int second = 0; second < SWEEP_WAIT_S; second++) {
+            ObjectCheck check = client.admin().verifyReadingObjects(partition).objects();
+            if (check != null && (check.damaged() > 0 || (check.error().isEmpty() && check.uncatalogued() == 0))) {
+                check.damage().forEach(damage -> result.add(FindingKind.LOST_MIDDLE, partition, -1, damage));
+                return;
+            }
+            Pause.of(Duration.ofSeconds(1));
+        }
+        result.expectSome("checks in which the store equalled the catalogue of " + partition, 0);
     }
 }

@@ -1,0 +1,248 @@
+package io.gq.features.tiering;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.cli.Tool;
+import io.gq.client.GqClient;
+import io.gq.client.consumer.Consumer;
+import io.gq.client.consumer.OffsetReset;
+import io.gq.client.producer.Producer;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.core.TopicPartition;
+import io.gq.it.cluster.AdminTool;
+import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.RawClient;
+import io.gq.it.cluster.Topics;
+import io.gq.proto.v1.ReplicaStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares tiered with ordinary topics on three brokers whose store has a latency of 30 ms. */
+@Timeout(1_800)
+class TieringBenchmark {
+
+    private static final int PAIRS = Integer.getInteger("pairs", 5);
+    private static final int RECORDS_PER_MB = 1_024;
+    private static final int SLICE_MB = 256;
+    private static final int HISTORY_MB = 512;
+    private static final int TAIL_MB = 64;
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    @TempDir
+    static Path folder;
+
+    private static SlowBucket bucket;
+    private static ClusterFixture cluster;
+    private static Topics topics;
+    private static GqClient client;
+
+    @BeforeAll
+    static void start() throws IOException {
+        bucket = new SlowBucket(folder.resolve("bucket"), Duration.ofMillis(30));
+        Path keys = Files.writeString(
+                folder.resolve("keys"), "[default]\naws_access_key_id = bench\naws_secret_access_key = bench\n");
+        cluster = ClusterFixture.named("tiering-benchmark")
+                .set("tiering.location", "s3://bench")
+                .set("tiering.s3.endpoint", bucket.endpoint())
+                .set("tiering.s3.credentials_file", keys.toString())
+                .set("tiering.cache_bytes", "128MB") // smaller than a replay, so that each one reads the store
+                .set("tiering.upload_bytes_per_second", "0")
+                .set("tiering.deletion_delay", "0s")
+                .set("moves.bytes_per_second", "0")
+                .set("raft.snapshot_entries", "20000")
+                .set("storage.preallocate_bytes", "4MB")
+                .set("storage.cleanup_interval", "5s")
+                .build();
+        for (BrokerProcess broker : cluster.brokers()) {
+            List.of("-Xmx1g", "-XX:TieredStopAtLevel=4").forEach(broker::jvmOption);
+        }
+        cluster.startAll();
+        topics = new Topics(cluster);
+        client = cluster.connect();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+        bucket.close();
+    }
+
+    @AfterEach
+    void deleteTopics() {
+        topics.deleteAll();
+    }
+
+    private static Map<String, String> tiered(int localMb) {
+        return Map.of("tiered", "true", "local_retention_bytes", localMb + "MB");
+    }
+
+    /** The time of a tiered slice includes its uploads, so that none of their work falls into the other topic's. */
+    @Test
+    void produce() {
+        topics.create("plain", 1, 3, Map.of("retention_bytes", "256MB"));
+        topics.create("tiered", 1, 3, tiered(256));
+        double[][] seconds = pairs(
+                () -> seconds(() -> write("plain", SLICE_MB)),
+                () -> seconds(() -> {
+                    write("tiered", SLICE_MB);
+                    await().pollInterval(Duration.ofMillis(50))
+                            .pollDelay(Duration.ZERO)
+                            .atMost(PATIENCE)
+                            .until(() -> onLeader("tiered").getTier().getUploadLagBytes() < 40 << 20);
+                }));
+        report("produce MB/s, plain and tiered", seconds, time -> SLICE_MB / time);
+    }
+
+    @Test
+    void replay() {
+        topics.create("local", 1, 3);
+        topics.create("remote", 1, 3, tiered(1));
+        topics.create("probe", 1, 3);
+        write("local", HISTORY_MB);
+        write("remote", HISTORY_MB);
+        awaitEvicted("remote", 8);
+
+        report(
+                "replay MB/s, local and remote",
+                pairs(() -> seconds(() -> read("local")), () -> seconds(() -> read("remote"))),
+                time -> HISTORY_MB / time);
+        report(
+                "produce p99 ms, alone and during a remote replay",
+                pairs(() -> p99Ms(() -> LockSupport.parkNanos(3_000_000_000L)), () -> p99Ms(() -> read("remote"))),
+                ms -> ms);
+        report(
+                "produce p99 ms, during a local and a remote replay",
+                pairs(() -> p99Ms(() -> read("local")), () -> p99Ms(() -> read("remote"))),
+                ms -> ms);
+    }
+
+    @Test
+    void rebuild() {
+        topics.create("short", 1, 1, tiered(TAIL_MB));
+        topics.create("long", 1, 1, tiered(TAIL_MB));
+        write("short", 2 * TAIL_MB);
+        write("long", 20 * TAIL_MB);
+        awaitEvicted("short", TAIL_MB + 12);
+        awaitEvicted("long", TAIL_MB + 12);
+
+        report(
+                "new replica s, short and ten times the history",
+                pairs(() -> copy("short"), () -> copy("long")),
+                time -> time);
+    }
+
+    private static double copy(String topic) {
+        double seconds = seconds(() -> setReplicas(topic, 2));
+        setReplicas(topic, 1);
+        return seconds;
+    }
+
+    private static void setReplicas(String topic, int replicas) {
+        Tool.Run run = new AdminTool(cluster).run("set-replicas", topic, Integer.toString(replicas));
+        assertThat(run.exit()).as(run.out() + run.err()).isZero();
+    }
+
+    private static void write(String topic, int megabytes) {
+        byte[] value = new byte[1_000];
+        new SplittableRandom(1).nextBytes(value);
+        ProducerRecord record = ProducerRecord.of(topic, value);
+        try (Producer producer = client.producer().build()) {
+            for (int i = 1; i < megabytes * RECORDS_PER_MB; i++) {
+                var unused = producer.send(record);
+            }
+            producer.sendAndWait(record);
+        }
+    }
+
+    private static void read(String topic) {
+        try (Consumer consumer = client.consumer().start(OffsetReset.EARLIEST).build()) {
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
+            for (long read = 0; read < HISTORY_MB * RECORDS_PER_MB; ) {
+                read += consumer.poll(Duration.ofSeconds(1)).size();
+            }
+        }
+    }
+
+    /** Sends one record at a time, up to 200 per second, for as long as the load runs. */
+    private static double p99Ms(Runnable load) {
+        List<Double> latenciesMs = new ArrayList<>();
+        try (Producer producer = client.producer().build()) {
+            ProducerRecord record = ProducerRecord.ofText("probe", "x");
+            producer.sendAndWait(record);
+            CompletableFuture<Void> running = CompletableFuture.runAsync(load);
+            while (!running.isDone()) {
+                latenciesMs.add(1_000 * seconds(() -> producer.sendAndWait(record)));
+                LockSupport.parkNanos(5_000_000);
+            }
+            running.join();
+        }
+        Collections.sort(latenciesMs);
+        return latenciesMs.get(latenciesMs.size() * 99 / 100);
+    }
+
+    private static ReplicaStatus onLeader(String topic) {
+        try (RawClient raw = topics.leader(topic, 0).connect()) {
+            return raw.replica(topics.groupId(topic, 0), false);
+        }
+    }
+
+    private static void awaitEvicted(String topic, int megabytesMax) {
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> onLeader(topic).getBytes() <= (long) megabytesMax << 20);
+    }
+
+    private static double seconds(Runnable work) {
+        long startNs = System.nanoTime();
+        work.run();
+        return (System.nanoTime() - startNs) / 1e9;
+    }
+
+    /** Leaves out a first pair, and alternates the order. */
+    private static double[][] pairs(DoubleSupplier first, DoubleSupplier second) {
+        double[][] pairs = new double[PAIRS + 1][2];
+        for (int i = 0; i <= PAIRS; i++) {
+            for (int side : i % 2 == 0 ? List.of(0, 1) : List.of(1, 0)) {
+                pairs[i][side] = (side == 0 ? first : second).getAsDouble();
+            }
+        }
+        return Arrays.copyOfRange(pairs, 1, PAIRS + 1);
+    }
+
+    private static void report(String measure, double[][] pairs, DoubleUnaryOperator figure) {
+        double[] ratios = sorted(pairs, pair -> figure.applyAsDouble(pair[1]) / figure.applyAsDouble(pair[0]));
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %.2f and %.2f; ratio %.2f (%.2f to %.2f)%n",
+                measure,
+                sorted(pairs, pair -> figure.applyAsDouble(pair[0]))[PAIRS / 2],
+                sorted(pairs, pair -> figure.applyAsDouble(pair[1]))[PAIRS / 2],
+                ratios[PAIRS / 2],
+                ratios[0],
+                ratios[PAIRS - 1]);
+    }
+
+    private static double[] sorted(double[][] pairs, ToDoubleFunction<double[]> value) {
+        return Arrays.stream(pairs).mapToDouble(value).sorted().toArray();
+    }
+}
