@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "describe-topic",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Show a topic's settings, leaders, replica status and tiered storage.")
+        description = "Show a topic's settings, leaders and replica status.")
 @CommandHelp(subject = Subject.TOPICS, examples = "gq-admin describe-topic logs")
 public final class DescribeTopicCommand extends AdminCommand {
 

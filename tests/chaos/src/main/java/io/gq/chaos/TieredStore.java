@@ -2,7 +2,7 @@ package io.gq.chaos;
 
 import io.gq.chaos.workload.Workload;
 import io.gq.client.GqClient;
-import io.gq.client.admin.ObjectCheck;
+import io.gq.client.admin.ObjectVerification;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.testing.history.CheckResult;
@@ -58,7 +58,8 @@ final class TieredStore {
     /** A new leader needs a deletion delay before it sweeps what its predecessor has left. */
     private static void compare(GqClient client, TopicPartition partition, CheckResult.Builder result) {
         for (int second = 0; second < SWEEP_WAIT_S; second++) {
-            ObjectCheck check = client.admin().verifyReadingObjects(partition).objects();
+            ObjectVerification check =
+                    client.admin().verifyReadingObjects(partition).objects();
             if (check != null && (check.damaged() > 0 || (check.error().isEmpty() && check.uncatalogued() == 0))) {
                 check.damage().forEach(damage -> result.add(FindingKind.LOST_MIDDLE, partition, -1, damage));
                 return;

@@ -68,6 +68,7 @@ final class MetricsSample {
         URI metrics = URI.create("http://" + address + "/metrics");
         List<String> settings = new ArrayList<>(tlsListener(home));
         settings.addAll(List.of("http.enabled=true", "listeners.http.bind=" + address, "groups.shards=1"));
+        settings.add("tiering.location=" + Files.createDirectories(home.resolve("store")));
         settings.add("security.admin_password_file=" + Files.writeString(home.resolve("password"), ADMIN_PASSWORD));
         try (EmbeddedBroker broker = EmbeddedBroker.start(home, settings);
                 GqClient client = GqClient.connect(broker.bootstrap());
@@ -77,6 +78,7 @@ final class MetricsSample {
             addQuotas(broker);
             admin.createTopic(NewTopic.of("sample", 1, 1));
             admin.createTopic(new NewTopic("table", 1, 1, Map.of("cleanup_policy", "compact")));
+            admin.createTopic(new NewTopic("history", 1, 1, Map.of("tiered", "true")));
             client.queues().create(NewQueue.over("sample", "sample"));
             producer.sendAndWait(ProducerRecord.ofText("sample", "now"));
             producer.sendAndWait(ProducerRecord.ofText("sample", "later").deliverAfter(Duration.ofDays(1)));
