@@ -131,8 +131,12 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     @Override
     public void purgeLog() {
-        // Without new entries, Raft takes no checkpoint and so would not notice that the other replicas have caught up.
-        var unused = group.checkpoint(CHECKPOINT_TIMEOUT).thenRun(group::purgeLog);
+        var unused = checkpointAndPurge(CHECKPOINT_TIMEOUT);
+    }
+
+    /** Without new entries, Raft takes no checkpoint and so would not notice that the other replicas have caught up. */
+    private CompletableFuture<?> checkpointAndPurge(Duration timeout) {
+        return group.checkpoint(timeout).thenRun(group::purgeLog);
     }
 
     @Override
@@ -185,7 +189,9 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     /** Takes a checkpoint if that lets trimmed or evicted segments be deleted. */
     CompletableFuture<?> checkpointAfterTrim(Duration timeout) {
         long localStart = machine.localStartOffset();
-        return checkpointIf(machine.segments().stream().anyMatch(s -> s.endOffset() <= localStart), timeout);
+        return machine.segments().stream().anyMatch(s -> s.endOffset() <= localStart)
+                ? checkpointAndPurge(timeout)
+                : CompletableFuture.completedFuture(null);
     }
 
     /**

@@ -156,7 +156,7 @@ public final class LogReader {
     }
 
     private Optional<TimestampOffset> find(long timestampMs, long highWatermark) throws IOException {
-        for (LogSegment segment : log.segments()) {
+        for (LogSegment segment : fromStart()) {
             int rows = segment.rows();
             int number = rows == 0
                     ? 0
@@ -191,7 +191,7 @@ public final class LogReader {
     }
 
     private void visitFrom(long startOffset, long highWatermark, Consumer<ByteBuffer> visitor) throws IOException {
-        for (LogSegment segment : log.segments()) {
+        for (LogSegment segment : fromStart()) {
             int rows = segment.rows();
             int number = rows == 0 ? 0 : segment.index().firstEndingAfter(startOffset, rows);
             if (number < rows) {
@@ -239,6 +239,12 @@ public final class LogReader {
             throw new DamagedLogException(what);
         }
         return bytes;
+    }
+
+    /** Leaves out the segments below the start, whose files may be deleted at any moment. */
+    private List<LogSegment> fromStart() {
+        List<LogSegment> segments = log.segments();
+        return segments.subList(floor(segments, log.startOffset()), segments.size());
     }
 
     private void checkRange(long offset) {
