@@ -48,6 +48,10 @@ final class FetchFailures {
             partition.continuity.endProbe();
         } else if (reason.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
             outOfRange(partition, node, reason, answer.getLogStartOffset());
+        } else if (reason.code() == ErrorCode.STORAGE_ERROR
+                && isEvicted(partition.fetchOffset, answer)
+                && ++partition.corruptions >= CORRUPTIONS_MAX) {
+            fail(partition, reason); // the object is missing or corrupt, and all replicas share it
         } else if (reason.retriable()
                 || reason.outcomeUnknown()
                 || reason.code().kind() == ErrorCode.Kind.NOT_FOUND) {
@@ -105,14 +109,17 @@ final class FetchFailures {
         }
     }
 
-    /**
-     * Whether the probed batch was deleted, or is in an object store that fails. Only the latter is a storage error with offsets, and it
-     * must not keep a consumer from the records that the broker has.
-     */
+    /** Whether the probed batch was deleted, or is in an object store that fails, which must not keep a consumer from local records. */
     private static boolean isUnprovable(long offset, GqException reason, FetchedPartition answer) {
         return reason.code() == ErrorCode.OFFSET_OUT_OF_RANGE
                 ? offset < answer.getLogStartOffset()
-                : reason.code() == ErrorCode.STORAGE_ERROR && offset < answer.getHighWatermark();
+                : isEvicted(offset, answer)
+                        && (reason.code() == ErrorCode.STORAGE_ERROR || reason.code() == ErrorCode.NOT_READY);
+    }
+
+    /** With STORAGE_ERROR or NOT_READY, a response has the partition's offsets only if it was the object store that failed. */
+    private static boolean isEvicted(long offset, FetchedPartition answer) {
+        return offset < answer.getHighWatermark();
     }
 
     private static GqException lostRecords(PartitionFetch partition) {

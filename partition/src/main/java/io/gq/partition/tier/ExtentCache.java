@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A broker's cache of footers, on the heap, and of chunks, on its disk. No method waits for the object store: a miss starts a load and
- * throws a {@link NotLocalException}, and a failed load is STORAGE_ERROR. Thread-safe.
+ * throws a {@link NotLocalException}, and a failed load a {@link RemoteReadException}. Thread-safe.
  */
 public final class ExtentCache implements Closeable {
 
@@ -126,7 +126,7 @@ public final class ExtentCache implements Closeable {
 
     private static BrokerException cacheFailed(IOException cause) {
         return new BrokerException(
-                ErrorCode.STORAGE_ERROR, "The cache of tiered records cannot be used: " + cause.getMessage(), cause);
+                ErrorCode.NOT_READY, "The cache of tiered records cannot be used: " + cause.getMessage(), cause);
     }
 
     @Override

@@ -125,7 +125,7 @@ final class LoadCache<K, V> {
         } catch (RuntimeException | OutOfMemoryError e) {
             BrokerException cause = e instanceof BrokerException known
                     ? known
-                    : new BrokerException(ErrorCode.STORAGE_ERROR, "A read from the object store failed: " + e, e);
+                    : new BrokerException(ErrorCode.NOT_READY, "A read from the object store failed: " + e, e);
             synchronized (this) {
                 loading.remove(key);
                 put(failures, key, new Failure(cause, nanoClock.getAsLong()));

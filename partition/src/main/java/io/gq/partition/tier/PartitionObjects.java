@@ -12,8 +12,8 @@ import java.nio.file.FileSystemException;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The objects of one partition. Every method may wait for the store, and reports a failure as STORAGE_ERROR with the object's location.
- * Thread-safe.
+ * The objects of one partition. Every method may wait for the store, and its errors name the object: STORAGE_ERROR if it is missing or
+ * corrupt, and NOT_READY if the store has failed. Thread-safe.
  *
  * @param store the cluster's part of the object store
  */
@@ -103,7 +103,7 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
     private BrokerException failed(TierMetrics.Operation operation, String what, IOException cause) {
         metrics.failed(operation);
         return new BrokerException(
-                ErrorCode.STORAGE_ERROR,
+                ErrorCode.NOT_READY,
                 what + ": " + (cause instanceof FileSystemException ? cause.toString() : cause.getMessage()),
                 cause);
     }

@@ -13,7 +13,9 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.controller.image.Wire;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
+import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.TopicInfo;
 import java.io.IOException;
@@ -80,9 +82,14 @@ final class TieredCluster implements AutoCloseable {
 
     /** Waits until no replica has more than a segment or two on its disk. */
     void awaitEvicted(String topic) {
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(topics.replicas(topic).get(0))
-                        .allSatisfy(replica -> assertThat(replica.getBytes()).isLessThan(250_000)));
+        String group = topics.groupId(topic, 0);
+        for (BrokerProcess broker : brokers.brokers()) {
+            try (RawClient raw = broker.connect()) {
+                await().atMost(PATIENCE)
+                        .untilAsserted(() ->
+                                assertThat(raw.replica(group, false).getBytes()).isLessThan(250_000));
+            }
+        }
     }
 
     /** Checks that a consumer receives exactly these records from the start of partition 0. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.cli.Tool;
+import io.gq.client.GqException;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueConsumer;
@@ -88,7 +89,7 @@ class TieredStorageTest {
                     .contains(value(offset));
         }
         assertThat(cluster.admin
-                        .gq("consume", "history", "--from", "start", "--max", "1")
+                        .gq("consume", "history", "--from-beginning", "--max", "1")
                         .out())
                 .contains(value(0));
     }
@@ -173,12 +174,14 @@ class TieredStorageTest {
         Path aside = folder.resolve("aside");
         Files.move(missing, aside);
 
-        Tool.Run run = cluster.admin.gq("consume", "holed", "--from", "start", "--max", "1", "--timeout", "3s");
+        Tool.Run run = cluster.admin.gq("consume", "holed", "--from-beginning", "--max", "1");
 
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains(missing + " is missing");
         Files.move(aside, missing);
-        cluster.assertConsumes("holed", 0, 500);
+        await().atMost(PATIENCE)
+                .ignoreException(GqException.class)
+                .untilAsserted(() -> cluster.assertConsumes("holed", 0, 500));
     }
 
     @Test
