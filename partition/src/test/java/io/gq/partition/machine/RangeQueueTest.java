@@ -164,7 +164,7 @@ class RangeQueueTest {
         CompletableFuture<Void> opened = opening(false, 105L, 830L);
         log.runLoads();
 
-        DelayedPartition.assertFails(opened, ErrorCode.STORAGE_ERROR);
+        DelayedPartition.assertFails(opened, ErrorCode.NOT_READY);
         assertThat(direct.queue.opened()).isFalse();
     }
 

@@ -13,7 +13,7 @@ class RowPrefixTest {
     @Test
     void shouldKeepTheReleasedLetters() {
         assertThat(letters(RowPrefix::restored)).isEqualTo("QqDwdenHIixgTR");
-        assertThat(letters(prefix -> !prefix.restored())).isEqualTo("ACLO");
+        assertThat(letters(prefix -> !prefix.restored())).isEqualTo("ACLOE");
     }
 
     @Test
