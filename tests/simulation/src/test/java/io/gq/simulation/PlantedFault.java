@@ -80,7 +80,7 @@ enum PlantedFault {
             "false",
             "backups",
             "bit-rot",
-            "Capture|BackupWorkload");
+            "Capture|BackupWorkload|tiering failed.*baseOffset");
 
     private final Path source;
     private final String right;
