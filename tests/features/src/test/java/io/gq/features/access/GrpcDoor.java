@@ -67,6 +67,7 @@ final class GrpcDoor implements Door {
         values.put("RevokeTokenRequest.id", cluster.adminToken().split("_", 3)[1]);
         values.put("AlterQuotaRequest.unset", "request_rate");
         values.put("check_after_ms", 60_000L);
+        values.put("to_time_ms", 2L);
         Stream.of("roles_claim", "keys_url", "IssuerInfo.keys").forEach(name -> values.put(name, ""));
         values.putAll(Map.of(
                 "IssuerInfo.url",
