@@ -45,7 +45,7 @@ scenario('a topic is created, changed and deleted', async () => {
   await see('No messages yet');
 
   await follow('Settings');
-  await click('Edit', row('retention_bytes'));
+  await click('Edit', row(/^retention_bytes/));
   await submit('Change retention_bytes', { Value: '1GB' });
   await click('Add partitions');
   await submit('Add partitions to returns');

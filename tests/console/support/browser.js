@@ -68,7 +68,7 @@ export const click = (name, scope) => button(name, scope).click();
 /** @param {string | RegExp} name */
 export const follow = (name) => page.getByRole('main').getByRole('link', { name, exact: true }).first().click();
 
-/** @param {string} text */
+/** @param {string | RegExp} text */
 export const row = (text) => page.getByRole('row').filter({ hasText: text });
 
 /** Fills controls by their labels. @param {Record<string, string>} values @param {Scope} scope */
