@@ -19,6 +19,18 @@ check_values() {
   passed "the chart rejects unknown and contradictory values"
 }
 
+brokers_account() {
+  render "$@" | yq -N eval-all '[(select(.kind == "ServiceAccount" and .metadata.name == "gq") | .metadata.annotations.role // "plain"),
+    (select(.kind == "StatefulSet") | .spec.template.spec.serviceAccountName // "default")] | join(" ")'
+}
+
+check_accounts() {
+  prints "default" brokers_account
+  prints "plain gq" brokers_account --set settings.tiering.location=s3://history
+  prints "history gq" brokers_account --set serviceAccountAnnotations.role=history,zones.enabled=true,zones.source=node
+  passed "the brokers have their own service account if they need one"
+}
+
 founders_zones() {
   kubectl get pods gq-1 gq-2 gq-3 -o json | jq -r '[.items[].metadata.labels["topology.kubernetes.io/zone"]] | sort | join(" ")'
 }
@@ -52,5 +64,6 @@ check_mode() {
 check_chart() {
   local mode
   check_values
+  check_accounts
   for mode in default insecure loadBalancer nodePort gateway; do check_mode "$mode"; done
 }

@@ -160,6 +160,8 @@ volumes: []
 volumeMounts: []
 podAnnotations: {}
 podLabels: {}
+# Annotations of the service account NAME, which the brokers have if these or settings.tiering are set.
+serviceAccountAnnotations: {}
 
 # These apply to all pods of the chart.
 nodeSelector: {}

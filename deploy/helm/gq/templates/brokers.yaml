@@ -9,7 +9,16 @@
 {{- if $settings }}{{ $_ := set $annotations "gq/settings-checksum" (sha256sum $settings) }}{{ end }}
 {{- if .Values.monitoring.annotations }}
 {{- $annotations = merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "8081" "prometheus.io/scheme" (lower $scheme)) }}
-{{- end -}}
+{{- end }}
+{{- $account := or (eq $zoneSource "node") .Values.settings.tiering .Values.serviceAccountAnnotations }}
+{{- if $account -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- include "gq.metadata" (list . "") | nindent 2 }}
+  annotations: {{ toJson .Values.serviceAccountAnnotations }}
+---
+{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- include "gq.metadata" (list . "") | nindent 2 }}
@@ -63,8 +72,10 @@ spec:
             matchExpressions: [{key: apps.kubernetes.io/pod-index, operator: In, values: ["1", "2", "3"]}]
         {{- end }}
       {{- end }}
-      {{- if eq $zoneSource "node" }}
+      {{- if $account }}
       serviceAccountName: {{ $name }}
+      {{- end }}
+      {{- if eq $zoneSource "node" }}
       initContainers:
         - name: zone
           {{- include "gq.container" . | nindent 10 }}

@@ -1,8 +1,4 @@
 {{- if eq (include "gq.zoneSource" .) "node" -}}
-apiVersion: v1
-kind: ServiceAccount
-metadata: {{- include "gq.metadata" (list . "") | nindent 2 }}
----
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
