@@ -138,7 +138,7 @@ final class ObjectVerifier {
         try {
             if (result.getRead()) {
                 for (ExtentFooter.Chunk chunk : objects.footer(extent).chunks()) {
-                    var unused = objects.batches(extent, chunk);
+                    var unused = objects.batches(extent, List.of(chunk));
                 }
             }
             return Optional.empty();

@@ -5,14 +5,16 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
 import io.gq.core.io.StorageFiles;
 import io.gq.partition.tier.ExtentFooter.Chunk;
+import io.gq.partition.tier.LoadCache.Loader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class ExtentCache implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExtentCache.class);
-    private static final int READ_AHEAD_CHUNKS_MAX = 24;
+    private static final int READ_AHEAD_CHUNKS_MAX = 20;
+
+    /** A request costs more CPU time than the transfer of one chunk. */
+    private static final int REQUEST_CHUNKS_MAX = 4;
 
     /** @param position within the object */
     private record Key(TopicId topic, int partition, ExtentName name, int position) {
@@ -50,22 +55,44 @@ public final class ExtentCache implements Closeable {
     }
 
     public ExtentFooter footer(PartitionObjects objects, Extent extent) {
-        return footers.get(new Key(objects, extent, 0), extent.footerBytes(), logged(() -> objects.footer(extent)));
+        return footers.get(new Key(objects, extent, 0), extent.footerBytes(), footerLoader(objects, extent));
     }
 
     /** Returns the footer if it is cached. Otherwise it may load it, and then runs {@code then}. */
     public @Nullable ExtentFooter prefetchFooter(PartitionObjects objects, Extent extent, Runnable then) {
-        return footers.prefetch(
-                new Key(objects, extent, 0), extent.footerBytes(), logged(() -> objects.footer(extent)), then);
+        Key key = new Key(objects, extent, 0);
+        ExtentFooter footer = footers.cached(key);
+        if (footer == null) {
+            footers.prefetch(List.of(key), extent.footerBytes(), footerLoader(objects, extent), then);
+        }
+        return footer;
     }
 
-    /** @param readAhead what the first reader of this chunk's predecessor was given; it grows while a reader proceeds in order */
-    public void prefetch(PartitionObjects objects, Extent extent, Chunk chunk, int readAhead) {
-        var unused = chunks.prefetch(
-                new Key(objects, extent, chunk.position()),
-                chunk.bytes(),
-                loader(objects, extent, chunk, 4 * readAhead),
-                () -> {});
+    /**
+     * Loads the first {@code count} of the consecutive chunks, and up to three more that the last request can include.
+     *
+     * @param readAhead what the reader was given by {@link #read}
+     */
+    public void prefetch(PartitionObjects objects, Extent extent, List<Chunk> following, int count, int readAhead) {
+        for (int first = 0; first < Math.min(count, following.size()); ) {
+            List<Key> keys = new ArrayList<>();
+            int bytes = 0;
+            for (Chunk chunk : following.subList(
+                    first, Math.min(following.size(), first + Math.min(readAhead, REQUEST_CHUNKS_MAX)))) {
+                Key key = new Key(objects, extent, chunk.position());
+                if (!chunks.lacks(key)
+                        || (bytes > 0 && bytes + chunk.bytes() > REQUEST_CHUNKS_MAX * ExtentWriter.CHUNK_BYTES)) {
+                    break;
+                }
+                keys.add(key);
+                bytes += chunk.bytes();
+            }
+            if (!keys.isEmpty()) {
+                List<Chunk> range = following.subList(first, first + keys.size());
+                chunks.prefetch(keys, bytes, chunkLoader(objects, extent, range, readAhead), () -> {});
+            }
+            first += Math.max(1, keys.size());
+        }
     }
 
     /**
@@ -84,7 +111,7 @@ public final class ExtentCache implements Closeable {
             IntConsumer readAhead) {
         Key key = new Key(objects, extent, chunk.position());
         while (true) {
-            CachedChunk cached = chunks.get(key, chunk.bytes(), loader(objects, extent, chunk, 1));
+            CachedChunk cached = chunks.get(key, chunk.bytes(), chunkLoader(objects, extent, List.of(chunk), 0));
             int ahead = cached.claimReadAhead();
             if (ahead > 0) {
                 readAhead.accept(ahead);
@@ -101,22 +128,33 @@ public final class ExtentCache implements Closeable {
         }
     }
 
-    private Supplier<CachedChunk> loader(PartitionObjects objects, Extent extent, Chunk chunk, int readAhead) {
-        return logged(() -> {
+    private static Loader<ExtentFooter> footerLoader(PartitionObjects objects, Extent extent) {
+        return logged(awaited -> List.of(objects.footer(extent)));
+    }
+
+    /** The read-ahead grows only if the reader has to wait, because chunks that are loaded too early may be overwritten unread. */
+    private Loader<CachedChunk> chunkLoader(PartitionObjects objects, Extent extent, List<Chunk> range, int readAhead) {
+        return logged(awaited -> {
+            List<ByteBuffer> contents = objects.batches(extent, range);
+            int next = Math.min(readAheadMax, awaited.getAsBoolean() ? Math.max(1, 4 * readAhead) : readAhead);
+            List<CachedChunk> stored = new ArrayList<>();
             try {
-                return CachedChunk.store(file, objects.batches(extent, chunk), Math.min(readAheadMax, readAhead));
+                for (ByteBuffer batches : contents) {
+                    stored.add(CachedChunk.store(file, batches, next));
+                }
             } catch (IOException e) {
                 objects.metrics().failed(TierMetrics.Operation.READ);
                 throw cacheFailed(e);
             }
+            return stored;
         });
     }
 
     /** A queue or a route has no caller to report the failure to. */
-    private static <T> Supplier<T> logged(Supplier<T> load) {
-        return () -> {
+    private static <T> Loader<T> logged(Loader<T> loader) {
+        return awaited -> {
             try {
-                return load.get();
+                return loader.load(awaited);
             } catch (BrokerException e) {
                 LOG.warn("read from the object store failed cause=\"{}\"", e.getMessage());
                 throw e;

@@ -4,12 +4,13 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,15 @@ final class LoadCache<K, V> {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long FAILURE_KEPT_NS = TimeUnit.SECONDS.toNanos(10);
 
+    interface Loader<V> {
+        /**
+         * Returns a value for each key. May block, and reports a failure as a {@link BrokerException}.
+         *
+         * @param awaited whether a reader has needed one of the values so far
+         */
+        List<V> load(BooleanSupplier awaited);
+    }
+
     private record Failure(BrokerException cause, long atNs) {}
 
     private final LoadQueue queue;
@@ -31,7 +41,7 @@ final class LoadCache<K, V> {
     // Guarded by this.
     private final Map<K, V> values = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<K, Failure> failures = new LinkedHashMap<>();
-    private final Map<K, CompletableFuture<Void>> loading = new HashMap<>();
+    private final Map<K, Load> loading = new HashMap<>();
 
     /** @param valid whether a value can still be used */
     LoadCache(LoadQueue queue, LongSupplier nanoClock, Predicate<V> valid) {
@@ -41,11 +51,10 @@ final class LoadCache<K, V> {
     }
 
     /**
-     * @param loader may block, and reports a failure as a {@link BrokerException}
      * @throws NotLocalException if the value is being loaded
      * @throws RemoteReadException why its latest load failed
      */
-    V get(K key, int bytes, Supplier<V> loader) {
+    V get(K key, int bytes, Loader<V> loader) {
         Failure failure;
         synchronized (this) {
             V value = cached(key);
@@ -55,7 +64,7 @@ final class LoadCache<K, V> {
             failure = failures.get(key);
         }
         long ageNs = failure == null ? Long.MAX_VALUE : nanoClock.getAsLong() - failure.atNs();
-        CompletableFuture<Void> load = ageNs < RETRY_NS ? null : load(key, bytes, true, loader);
+        CompletableFuture<Void> load = ageNs < RETRY_NS ? null : demand(key, bytes, loader);
         if (failure != null && ageNs < FAILURE_KEPT_NS) {
             throw new RemoteReadException(
                     failure.cause().code(), String.valueOf(failure.cause().getMessage()));
@@ -66,69 +75,100 @@ final class LoadCache<K, V> {
                 : new NotLocalException(load);
     }
 
-    /** Returns the value if it is cached. Otherwise it starts a load if there is capacity, and runs {@code then} if that succeeds. */
-    @Nullable
-    V prefetch(K key, int bytes, Supplier<V> loader, Runnable then) {
+    /** Whether the value is neither cached nor being loaded, and no load of it has failed. */
+    synchronized boolean lacks(K key) {
+        return cached(key) == null && !loading.containsKey(key) && !failures.containsKey(key);
+    }
+
+    /** Starts one load for all keys, if there is capacity and it {@linkplain #lacks lacks} them, and runs {@code then} if that succeeds. */
+    void prefetch(List<K> keys, int bytes, Loader<V> loader, Runnable then) {
+        Load load = new Load(keys, loader);
         synchronized (this) {
-            V value = cached(key);
-            if (value != null || loading.containsKey(key) || failures.containsKey(key)) {
-                return value;
+            if (!keys.stream().allMatch(this::lacks)) {
+                return;
             }
+            keys.forEach(key -> loading.put(key, load));
         }
-        CompletableFuture<Void> load = load(key, bytes, false, loader);
-        if (load != null) {
-            var unused = load.thenRun(then);
+        if (load.start(bytes, false)) {
+            var unused = load.done.thenRun(then);
         }
-        return null;
     }
 
     synchronized void discard(K key, V value) {
         values.remove(key, value);
     }
 
-    private @Nullable V cached(K key) {
+    synchronized @Nullable V cached(K key) {
         V value = values.get(key);
         return value != null && valid.test(value) ? value : null;
     }
 
     /** Returns null if the queue has no capacity. */
-    private @Nullable CompletableFuture<Void> load(K key, int bytes, boolean demanded, Supplier<V> loader) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
+    private @Nullable CompletableFuture<Void> demand(K key, int bytes, Loader<V> loader) {
+        Load load;
         synchronized (this) {
             if (cached(key) != null) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Void> running = loading.putIfAbsent(key, done);
+            Load running = loading.get(key);
+            load = running != null ? running : new Load(List.of(key), loader);
+            load.awaited = true;
             if (running != null) {
-                return running;
+                return running.done;
             }
+            loading.put(key, load);
         }
-        if (queue.offer(bytes, demanded, () -> run(key, loader, done))) {
-            return done;
-        }
-        synchronized (this) {
-            loading.remove(key);
-        }
-        done.cancel(false); // a reader may have joined it
-        return null;
+        return load.start(bytes, true) ? load.done : null;
     }
 
-    private void run(K key, Supplier<V> loader, CompletableFuture<Void> done) {
-        try {
-            V value = loader.get();
-            synchronized (this) {
-                loading.remove(key);
-                failures.remove(key);
-                put(values, key, value);
+    private final class Load {
+        final List<K> keys;
+        final Loader<V> loader;
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+        volatile boolean awaited;
+
+        Load(List<K> keys, Loader<V> loader) {
+            this.keys = keys;
+            this.loader = loader;
+        }
+
+        boolean start(int bytes, boolean demanded) {
+            if (queue.offer(bytes, demanded, this::run)) {
+                return true;
             }
-            done.complete(null);
-        } catch (RuntimeException | OutOfMemoryError e) {
-            BrokerException cause = e instanceof BrokerException known
-                    ? known
-                    : new BrokerException(ErrorCode.NOT_READY, "A read from the object store failed: " + e, e);
-            synchronized (this) {
-                loading.remove(key);
-                put(failures, key, new Failure(cause, nanoClock.getAsLong()));
+            synchronized (LoadCache.this) {
+                keys.forEach(loading::remove);
+            }
+            done.cancel(false); // a reader may have joined it
+            return false;
+        }
+
+        private void run() {
+            try {
+                List<V> loaded = loader.load(() -> awaited);
+                synchronized (LoadCache.this) {
+                    for (int i = 0; i < keys.size(); i++) {
+                        loading.remove(keys.get(i));
+                        failures.remove(keys.get(i));
+                        put(values, keys.get(i), loaded.get(i));
+                    }
+                }
+                done.complete(null);
+            } catch (RuntimeException | OutOfMemoryError e) {
+                fail(
+                        e instanceof BrokerException known
+                                ? known
+                                : new BrokerException(
+                                        ErrorCode.NOT_READY, "A read from the object store failed: " + e, e));
+            }
+        }
+
+        private void fail(BrokerException cause) {
+            synchronized (LoadCache.this) {
+                keys.forEach(loading::remove);
+                if (keys.size() == 1) { // otherwise some of the values may be intact
+                    put(failures, keys.get(0), new Failure(cause, nanoClock.getAsLong()));
+                }
             }
             done.completeExceptionally(cause);
         }

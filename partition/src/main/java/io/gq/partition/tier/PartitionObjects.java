@@ -9,6 +9,8 @@ import io.gq.partition.tier.ExtentFooter.Chunk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -64,7 +66,8 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
     }
 
     public ExtentFooter footer(Extent extent) {
-        byte[] footer = read(extent.name(), extent.batchBytes(), extent.footerBytes(), extent.footerCrc());
+        byte[] footer = read(extent.name(), extent.batchBytes(), extent.footerBytes());
+        check(extent.name(), extent.batchBytes(), ByteBuffer.wrap(footer), extent.footerCrc());
         try {
             return ExtentFooter.decode(footer);
         } catch (IllegalArgumentException e) {
@@ -72,11 +75,21 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
         }
     }
 
-    public ByteBuffer batches(Extent extent, Chunk chunk) {
-        return ByteBuffer.wrap(read(extent.name(), chunk.position(), chunk.bytes(), chunk.crc()));
+    /** Reads consecutive chunks with one request. */
+    public List<ByteBuffer> batches(Extent extent, List<Chunk> chunks) {
+        int start = chunks.get(0).position();
+        ByteBuffer bytes = ByteBuffer.wrap(read(
+                extent.name(), start, chunks.stream().mapToInt(Chunk::bytes).sum()));
+        List<ByteBuffer> contents = new ArrayList<>();
+        for (Chunk chunk : chunks) {
+            ByteBuffer content = bytes.slice(chunk.position() - start, chunk.bytes());
+            check(extent.name(), chunk.position(), content, chunk.crc());
+            contents.add(content);
+        }
+        return contents;
     }
 
-    private byte[] read(ExtentName name, int position, int length, int crc) {
+    private byte[] read(ExtentName name, int position, int length) {
         byte[] bytes;
         try {
             bytes = store.get(prefix() + name, position, length).orElseThrow(() -> unusable(name, "is missing"));
@@ -87,11 +100,16 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
         if (bytes.length != length) {
             throw unusable(name, "is truncated: it ends before position " + (position + length));
         }
-        if (Crc.of(ByteBuffer.wrap(bytes)) != crc) {
-            throw unusable(
-                    name, "is corrupt: the " + length + " bytes at position " + position + " fail their checksum");
-        }
         return bytes;
+    }
+
+    private void check(ExtentName name, int position, ByteBuffer content, int crc) {
+        if (Crc.of(content) != crc) {
+            throw unusable(
+                    name,
+                    "is corrupt: the " + content.remaining() + " bytes at position " + position
+                            + " fail their checksum");
+        }
     }
 
     private BrokerException unusable(ExtentName name, String problem) {

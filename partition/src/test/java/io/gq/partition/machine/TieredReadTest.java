@@ -10,6 +10,8 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.partition.log.TimestampOffset;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentFooter.Chunk;
 import io.gq.partition.tier.NotLocalException;
 import io.gq.testing.MemoryObjectStore;
 import io.gq.testing.Seeds;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Reads of evicted records. */
@@ -113,6 +116,74 @@ class TieredReadTest {
         }
 
         assertThat(misses).as("the first footer and the first chunk").isEqualTo(2);
+    }
+
+    @Test
+    void shouldLoadSeveralChunksPerRequestForAReaderThatWaits() {
+        evict(1_000);
+        AtomicInteger requests = countRequests();
+
+        readWithoutPause(new AtomicLong(), 2_000);
+
+        int extents = log.extents().size();
+        assertThat(requests).as("a footer and the chunks of each extent").hasValueLessThan(extents * 7 / 2);
+    }
+
+    /** With many partitions, chunks that are loaded too early leave the cache before they are read. */
+    @Test
+    void shouldStayOneChunkAheadOfAReaderThatDoesNotWait() {
+        evict(300);
+        AtomicInteger requests = countRequests();
+
+        long offset = 0;
+        for (int chunk = 0; chunk < 20; chunk++, log.runLoads()) {
+            long from = offset;
+            offset = log.loading(() -> log.machine().read(from, 1 << 20)).nextOffset();
+        }
+
+        long end = offset;
+        long footers = log.extents().stream()
+                .filter(extent -> extent.firstOffset() <= end)
+                .count();
+        assertThat(requests).hasValue(21 + (int) footers);
+    }
+
+    @Test
+    void shouldReadEveryChunkBeforeACorruptOneThatWasLoadedWithThem() throws IOException {
+        evict(300);
+        Extent extent = log.extents().get(10);
+        byte[] content = log.store.get(TieredPartition.nameOf(extent)).orElseThrow();
+        List<Chunk> chunks = log.machine().tiers().objects().footer(extent).from(extent.firstOffset());
+        content[chunks.get(2).position()] ^= 1;
+        log.store.put(TieredPartition.nameOf(extent), ByteBuffer.wrap(content));
+        AtomicLong offset = new AtomicLong();
+
+        assertThatThrownBy(() -> readWithoutPause(offset, 600))
+                .hasFieldOrPropertyWithValue("code", ErrorCode.STORAGE_ERROR);
+
+        assertThat(offset).hasValue(chunks.get(2).firstOffset());
+    }
+
+    /** Loads run only while the reader waits. */
+    private void readWithoutPause(AtomicLong offset, long end) {
+        while (offset.get() < end) {
+            try {
+                offset.set(log.machine().read(offset.get(), 1 << 20).nextOffset());
+            } catch (NotLocalException e) {
+                log.runLoads();
+            }
+        }
+    }
+
+    private AtomicInteger countRequests() {
+        AtomicInteger requests = new AtomicInteger();
+        log.store.intercept(new MemoryObjectStore.Interceptor() {
+            @Override
+            public void before(MemoryObjectStore.Operation operation, String name) {
+                requests.incrementAndGet();
+            }
+        });
+        return requests;
     }
 
     @Test

@@ -47,7 +47,7 @@ public record RemoteReader(ExtentTable catalogue, PartitionObjects objects, Exte
     }
 
     private void readAhead(long offset, long toOffset, int chunksLeft, int window) {
-        if (chunksLeft == 0 || offset >= toOffset) {
+        if (chunksLeft <= 0 || offset >= toOffset) {
             return;
         }
         for (Extent extent : catalogue.from(offset, 1)) {
@@ -55,10 +55,9 @@ public record RemoteReader(ExtentTable catalogue, PartitionObjects objects, Exte
                     cache.prefetchFooter(objects, extent, () -> readAhead(offset, toOffset, chunksLeft, window));
             if (footer != null) {
                 List<Chunk> chunks = footer.from(offset).stream()
-                        .limit(chunksLeft)
                         .filter(chunk -> chunk.firstOffset() < toOffset)
                         .toList();
-                chunks.forEach(chunk -> cache.prefetch(objects, extent, chunk, window));
+                cache.prefetch(objects, extent, chunks, chunksLeft, window);
                 readAhead(extent.endOffset(), toOffset, chunksLeft - chunks.size(), window);
             }
         }
