@@ -10,6 +10,7 @@ import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.partition.leader.delay.DelayedDispatcher;
+import io.gq.partition.state.queue.Delivery;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.tier.Extent;
 import io.gq.testing.MemoryObjectStore;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,6 +79,42 @@ class TieredQueueTest {
         }
 
         assertThat(offsets).isEqualTo(DirectQueue.offsets(new OffsetRange(0, 120)));
+    }
+
+    @Test
+    void shouldIndexOnlyAWindowOfAHistoryThatMayExceedTheDisks() {
+        int records = 150_000;
+        String[] keys = IntStream.range(0, 1_000)
+                .mapToObj(i -> Character.toString(0x100 + i))
+                .toArray(String[]::new);
+        replay(DirectQueue.inOrder(true, false), () -> {
+            for (int i = 0; i < records / keys.length; i++) {
+                direct.appendKeys(keys);
+            }
+        });
+
+        for (int i = 0; i < 500; i++) {
+            direct.queue.tick();
+            log.runLoads();
+        }
+
+        assertThat(indexed()).isBetween(100_000L, 120_000L);
+        List<Long> offsets = new ArrayList<>();
+        for (int idle = 0; offsets.size() < records && idle < 10; log.runLoads()) {
+            List<Leased> leased = direct.lease("worker", 1_000);
+            offsets.addAll(DirectQueue.offsets(leased));
+            direct.acknowledge(leased);
+            idle = leased.isEmpty() ? idle + 1 : 0;
+            assertThat(indexed()).isLessThan(120_000L);
+        }
+        assertThat(offsets).isEqualTo(DirectQueue.offsets(new OffsetRange(0, records)));
+    }
+
+    private long indexed() {
+        return log.machine()
+                .queues()
+                .read(DirectQueue.ID, queue -> queue.head().count(Delivery.State.READY))
+                .orElseThrow();
     }
 
     @Test

@@ -5,7 +5,9 @@ import io.gq.core.QueueId;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.state.level2.QueueWindows;
+import io.gq.partition.state.queue.Delivery;
 import io.gq.partition.state.queue.KeyLimits;
+import io.gq.partition.state.queue.QueueHead;
 import io.gq.partition.state.queue.QueueLayout;
 import io.gq.partition.state.queue.QueueView;
 import java.util.Optional;
@@ -33,6 +35,8 @@ record QueueContext(
         LargeBatchGate largeBatches,
         AwaitedLoad loads) {
 
+    private static final int EVICTED_WINDOW_RECORDS = 100_000;
+
     QueueLayout layout() {
         KeyLimits keys = new KeyLimits(
                 policy.limits().keyRunning(), policy.limits().keyRate().everyUs());
@@ -52,9 +56,20 @@ record QueueContext(
         return level3 && machine.features().has(Feature.SALTED_LEASE_TOKENS);
     }
 
-    /** See {@link QueueWindows#backlogCapacity}; feature level 3 has no limit. */
+    /** How many more records may leave the backlog. See {@link QueueWindows#backlogCapacity} for feature level 2. */
     long backlogCapacity(QueueView queue, boolean demanded) {
-        return level3 ? Long.MAX_VALUE : QueueWindows.backlogCapacity(queue, layout(), demanded);
+        if (!level3) {
+            return QueueWindows.backlogCapacity(queue, layout(), demanded);
+        }
+        return isFarAheadInHistory(queue.head()) ? 0 : Long.MAX_VALUE;
+    }
+
+    /** An index of all evicted records could fill the disks. A job queue counts and finds its jobs by their rows, so it has no window. */
+    private boolean isFarAheadInHistory(QueueHead head) {
+        return head.count(Delivery.State.READY) + head.count(Delivery.State.WAITING) >= EVICTED_WINDOW_RECORDS
+                && head.next() < machine.localStartOffset()
+                && layout().indexed()
+                && !policy.jobs();
     }
 
     boolean hasBacklog(QueueView queue, boolean demanded) {
