@@ -53,7 +53,9 @@ if [ -z "$home" ]; then
 fi
 # Leaders stay where the tests move them. -Xshare skips the class archive, which does not pay off for one start.
 export GQ_BALANCE_ENABLED=false GQ_GROUPS_SHARDS=2
-GQ_JAVA_OPTS=-Xshare:auto "$home/scripts/start-cluster.sh" --dir "$work" --port-offset "$offset"
+mkdir "$work/objects"
+GQ_TIERING_LOCATION=$work/objects GQ_STORAGE_CLEANUP_INTERVAL=2s GQ_JAVA_OPTS=-Xshare:auto \
+  "$home/scripts/start-cluster.sh" --dir "$work" --port-offset "$offset"
 
 CONSOLE_HOME=$home CONSOLE_DIR=$work CONSOLE_PORT_OFFSET=$offset CONSOLE_SCREENSHOTS=$screenshots \
   node --test-reporter=spec --test-name-pattern="$only" "$GQ_ROOT/tests/console/all.js"

@@ -18,6 +18,7 @@ describe('console', async () => {
     'transactions',
     'routes',
     'queues',
+    'tiering',
     'jobs',
     'batches',
     'schedules',
