@@ -453,6 +453,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'gq_queue_oldest_seconds{job="gq", queue="mail"}', values: '0+60x60'}
+      - {series: 'gq_queue_oldest_seconds{job="gq", queue="backfill"}', values: '900000-600x60'}
     alert_rule_test: [{alertname: GqQueueStalled, eval_time: 1h, exp_alerts: []}]
 
   - name: GqDeadLetters fires

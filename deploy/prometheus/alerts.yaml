@@ -186,7 +186,9 @@ groups:
           runbook: docs/operate/troubleshooting.md#a-transaction-is-stuck
 
       - alert: GqQueueStalled
-        expr: max by (job, cluster, queue) (gq_queue_oldest_seconds) > 3600
+        # The records of a backfill are always old, so a queue that is catching up does not count.
+        expr: >-
+          max by (job, cluster, queue) (gq_queue_oldest_seconds > 3600 unless delta(gq_queue_oldest_seconds[10m]) < 0)
         for: 10m
         labels: {severity: warning}
         annotations:
