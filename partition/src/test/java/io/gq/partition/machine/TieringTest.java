@@ -93,7 +93,7 @@ class TieringTest {
         log.age();
         log.append(1);
 
-        assertThat(log.leader.failure()).contains("the store is down");
+        assertThat(log.leader.failure()).startsWith("An upload failed").contains("the store is down");
         assertThat(log.machine().localStartOffset()).isZero();
         assertThat(log.consume()).isEqualTo(values(0, 102));
 

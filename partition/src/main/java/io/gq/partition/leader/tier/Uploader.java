@@ -125,7 +125,14 @@ final class Uploader {
     private void deleteAbandoned() {
         ExtentName name = abandoned;
         if (name != null) {
-            machine.tiers().objects().delete(name);
+            try {
+                machine.tiers().objects().delete(name);
+            } catch (BrokerException e) {
+                throw new BrokerException(
+                        e.code(),
+                        "An upload failed, and the next one waits until its remains are removed. " + e.getMessage(),
+                        e);
+            }
             abandoned = null;
         }
     }

@@ -45,7 +45,7 @@ class TieringBenchmark {
 
     private static final int PAIRS = Integer.getInteger("pairs", 5);
     private static final int RECORDS_PER_MB = 1_024;
-    private static final int SLICE_MB = 256;
+    private static final int SLICE_MB = 1_024;
     private static final int HISTORY_MB = 512;
     private static final int TAIL_MB = 64;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
