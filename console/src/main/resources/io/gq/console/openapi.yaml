@@ -2208,7 +2208,7 @@ components:
         remote_bytes: {type: integer, format: int64}
         upload_lag_bytes: {type: integer, format: int64, description: An estimate of the records that are not uploaded yet.}
         hold: {$ref: "#/components/schemas/EvictionHold"}
-        failure: {type: string, description: Why the leader uploads or deletes nothing.}
+        failure: {type: string, description: "Why the leader uploads or deletes nothing, or why a read failed within the last minute."}
     EvictionHold:
       type: object
       description: The oldest record that has to stay on the disks.

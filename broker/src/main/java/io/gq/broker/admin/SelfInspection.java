@@ -59,7 +59,7 @@ public record SelfInspection(
                         .sorted()
                         .toList());
         SortedMap<String, String> failures = new TreeMap<>();
-        hosted.all().forEach(replica -> failures.put(replica.name().toString(), replica.tieringFailure()));
+        hosted.all().forEach(replica -> failures.put(replica.name().toString(), replica.storeFailure()));
         failures.values().removeIf(String::isEmpty);
         if (!failures.isEmpty()) {
             report.addAllTieringFailed(failures.keySet()).setTieringFailure(failures.get(failures.firstKey()));

@@ -312,6 +312,12 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         return tieringFailure;
     }
 
+    /** As {@link #tieringFailure()}, or else why this replica could not read evicted records. */
+    public String storeFailure() {
+        String failure = tieringFailure;
+        return failure.isEmpty() ? machine.tiers().readFailure().orElse("") : failure;
+    }
+
     public void tieringFailure(String failure) {
         tieringFailure = failure;
     }

@@ -184,7 +184,7 @@ public final class NodeReplicas implements Replicas {
                 .setUploadedEndOffset(status.uploadedEndOffset())
                 .setRemoteBytes(status.remoteBytes())
                 .setTotalBytes(status.totalBytes())
-                .setFailure(partition.tieringFailure());
+                .setFailure(partition.storeFailure());
         if (partition.uploads()) {
             info.setUploadLagBytes(status.pendingBytes());
             partition

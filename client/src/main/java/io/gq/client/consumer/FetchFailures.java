@@ -26,6 +26,7 @@ final class FetchFailures {
     private final ConsumerConfig config;
     private final Runnable pump;
     private final Runnable failed;
+    private final StoreWaitLog storeWaits = new StoreWaitLog();
 
     /**
      * @param pump sends what can be sent by then; called without the monitor
@@ -52,6 +53,9 @@ final class FetchFailures {
                 && isEvicted(partition.fetchOffset, answer)
                 && ++partition.corruptions >= CORRUPTIONS_MAX) {
             fail(partition, reason); // the object is missing or corrupt, and all replicas share it
+        } else if (reason.code() == ErrorCode.NOT_READY && isEvicted(partition.fetchOffset, answer)) {
+            storeWaits.waits(partition, reason, now());
+            trouble(partition, reason);
         } else if (reason.retriable()
                 || reason.outcomeUnknown()
                 || reason.code().kind() == ErrorCode.Kind.NOT_FOUND) {

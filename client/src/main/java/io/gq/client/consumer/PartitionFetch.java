@@ -45,6 +45,8 @@ final class PartitionFetch {
     long highWatermarkSeen;
     long notBeforeNanos;
     int corruptions;
+    long awaitedOffset = -1;
+    long awaitedSinceNanos;
     /** The application wants nothing of it for now. */
     boolean paused;
     /** Handlers have enough of it for now. */
@@ -81,6 +83,7 @@ final class PartitionFetch {
         seekTo = at;
         failure = null;
         corruptions = 0;
+        awaitedOffset = -1;
         continuity = new LogContinuity();
     }
 

@@ -3,7 +3,7 @@ package io.gq.core.doctor;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks that the leaders of tiered partitions can use the object store. */
+/** Checks that the replicas of tiered partitions can use the object store. */
 final class TieringCheck {
 
     private TieringCheck() {}
@@ -18,7 +18,7 @@ final class TieringCheck {
                                 "Tiered storage fails on broker " + node + " for " + Finding.list(failure.partitions())
                                         + ". " + failure.cause()
                                         + (failure.cause().endsWith(".") ? "" : "."),
-                                "Records stay on the disks until this is resolved. Check the object store and the broker's tiering settings."));
+                                "Check the object store and the broker's tiering settings. To find missing or corrupt objects, run: gq-admin verify TOPIC --read-objects"));
             }
         });
         findings.addAll(survey.missingReports("tiered storage"));

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param uploadLagBytes an estimate of the records that are not uploaded yet; 0 after tiering was turned off
  * @param totalBytes the size of the partition, with each record counted once
  * @param hold the oldest record that cannot be evicted, or null if all can
- * @param failure on the leader, why it uploads or deletes nothing; otherwise empty
+ * @param failure why the replica uploads or deletes nothing, or why a read failed within the last minute; otherwise empty
  */
 public record TierState(
         long localStartOffset,

@@ -11,6 +11,7 @@ import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.state.tier.ExtentTable;
 import io.gq.partition.state.tier.RemoteReader;
 import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentCache;
 import io.gq.partition.tier.PartitionObjects;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -49,6 +50,11 @@ public final class TieredLog {
 
     public PartitionObjects objects() {
         return remote().objects();
+    }
+
+    /** As {@link ExtentCache#recentFailure}. */
+    public Optional<String> readFailure() {
+        return remote == null ? Optional.empty() : remote.cache().recentFailure(remote.objects());
     }
 
     RemoteReader remote() {

@@ -12,9 +12,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,6 +128,13 @@ public final class ExtentCache implements Closeable {
             }
             chunks.discard(key, cached);
         }
+    }
+
+    /** Returns why a recent read of the partition failed, unless it has succeeded since. */
+    public Optional<String> recentFailure(PartitionObjects objects) {
+        Predicate<Key> own =
+                key -> key.partition() == objects.partition() && key.topic().equals(objects.topic());
+        return footers.recentFailure(own).or(() -> chunks.recentFailure(own));
     }
 
     private static Loader<ExtentFooter> footerLoader(PartitionObjects objects, Extent extent) {

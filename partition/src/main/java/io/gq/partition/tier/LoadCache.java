@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -22,6 +23,7 @@ final class LoadCache<K, V> {
     private static final int ENTRIES_MAX = 8_192;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long FAILURE_KEPT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long FAILURE_REPORTED_NS = TimeUnit.MINUTES.toNanos(1);
 
     interface Loader<V> {
         /**
@@ -92,6 +94,16 @@ final class LoadCache<K, V> {
         if (load.start(bytes, false)) {
             var unused = load.done.thenRun(then);
         }
+    }
+
+    /** Returns why a load of such a key failed within the last minute. */
+    synchronized Optional<String> recentFailure(Predicate<K> keys) {
+        long nowNs = nanoClock.getAsLong();
+        failures.values().removeIf(failure -> nowNs - failure.atNs() > FAILURE_REPORTED_NS);
+        return failures.entrySet().stream()
+                .filter(failure -> keys.test(failure.getKey()))
+                .findFirst()
+                .map(failure -> failure.getValue().cause().getMessage());
     }
 
     synchronized void discard(K key, V value) {

@@ -220,10 +220,12 @@ class TieredReadTest {
         assertThatThrownBy(log::consume)
                 .hasFieldOrPropertyWithValue("code", ErrorCode.STORAGE_ERROR)
                 .hasMessageContaining(name + " is missing");
+        assertThat(log.machine().tiers().readFailure().orElseThrow()).contains(name);
 
         log.store.put(name, ByteBuffer.wrap(content));
         log.clock.advance(Duration.ofSeconds(10));
         assertThat(log.consume()).isEqualTo(values(0, 100));
+        assertThat(log.machine().tiers().readFailure()).isEmpty();
         assertThat(log.group.troubles).isEmpty();
     }
 

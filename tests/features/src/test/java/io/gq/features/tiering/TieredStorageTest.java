@@ -7,9 +7,13 @@ import static io.gq.features.tiering.TieredCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.gq.cli.Tool;
 import io.gq.client.GqException;
 import io.gq.client.consumer.Consumer;
+import io.gq.client.consumer.OffsetReset;
 import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.QueueRecord;
@@ -29,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -38,6 +43,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Tiered topics on three brokers. */
 @Tag("cluster")
@@ -178,10 +184,30 @@ class TieredStorageTest {
 
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains(missing + " is missing");
+        assertThat(cluster.admin.run("doctor").out()).contains(missing + " is missing");
         Files.move(aside, missing);
         await().atMost(PATIENCE)
                 .ignoreException(GqException.class)
                 .untilAsserted(() -> cluster.assertConsumes("holed", 0, 500));
+    }
+
+    private static String firstWarningOfAConsumer(String topic) {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.gq.client.consumer.StoreWaitLog");
+        ListAppender<ILoggingEvent> written = new ListAppender<>();
+        written.list = new CopyOnWriteArrayList<>();
+        written.start();
+        logger.addAppender(written);
+        try (Consumer consumer =
+                cluster.client.consumer().start(OffsetReset.EARLIEST).build()) {
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
+            await().pollInSameThread().atMost(PATIENCE).until(() -> {
+                assertThat(consumer.poll(Duration.ofMillis(100))).isEmpty();
+                return !written.list.isEmpty();
+            });
+            return written.list.get(0).getFormattedMessage();
+        } finally {
+            logger.detachAppender(written);
+        }
     }
 
     @Test
@@ -210,6 +236,8 @@ class TieredStorageTest {
                     .until(() -> cluster.brokers.brokers().stream()
                             .anyMatch(broker -> broker.output().contains("does not find the cluster's marker")));
             assertThat(cluster.store).isEmptyDirectory();
+            assertThat(firstWarningOfAConsumer("outage"))
+                    .contains("waiting for the object store", "does not find the cluster's marker");
         } finally {
             Files.move(mounted, cluster.store, StandardCopyOption.ATOMIC_MOVE);
         }
