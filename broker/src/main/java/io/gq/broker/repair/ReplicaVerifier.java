@@ -61,21 +61,30 @@ public final class ReplicaVerifier {
     }
 
     public CompletableFuture<ReplicaVerification> verify(HostedPartition partition, VerifyReplicaRequest request) {
+        CompletableFuture<ReplicaVerification.Builder> local = CompletableFuture.supplyAsync(
+                () -> verifyTables(partition, request)
+                        .mergeFrom(verifyLog(partition, request.getFromOffset(), request.getToOffset())),
+                executor);
+        if (request.getObjectsTimeoutMs() == 0) {
+            return local.thenApply(ReplicaVerification.Builder::build);
+        }
+        Duration timeout = Duration.ofMillis(request.getObjectsTimeoutMs());
         AtomicBoolean timedOut = new AtomicBoolean();
-        Scheduler.Cancellable timer = request.getObjectsTimeoutMs() == 0
-                ? () -> {}
-                : scheduler.after(Duration.ofMillis(request.getObjectsTimeoutMs()), () -> timedOut.set(true));
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            ReplicaVerification.Builder result = verifyTables(partition, request)
-                                    .mergeFrom(verifyLog(partition, request.getFromOffset(), request.getToOffset()));
-                            if (request.getObjectsTimeoutMs() > 0) {
-                                result.setObjects(verifyObjects(partition, request.getReadObjects(), timedOut::get));
-                            }
-                            return result.build();
-                        },
-                        executor)
-                .whenComplete((result, failure) -> timer.cancel());
+        CompletableFuture<ObjectCheck> objects = local.thenApplyAsync(
+                done -> verifyObjects(partition, request.getReadObjects(), timedOut::get), executor);
+        Scheduler.Cancellable stop = scheduler.after(timeout, () -> timedOut.set(true));
+        // A check that hangs in the store cannot stop, and the caller would take this broker for unreachable.
+        Scheduler.Cancellable abandon = scheduler.after(
+                timeout.plus(timeout.dividedBy(20)),
+                () -> objects.complete(ObjectCheck.newBuilder()
+                        .setError("The time limit was reached while waiting for the object store.")
+                        .build()));
+        return local.thenCombine(
+                        objects, (result, check) -> result.setObjects(check).build())
+                .whenComplete((result, failure) -> {
+                    stop.cancel();
+                    abandon.cancel();
+                });
     }
 
     private static ObjectCheck verifyObjects(HostedPartition partition, boolean read, BooleanSupplier timedOut) {

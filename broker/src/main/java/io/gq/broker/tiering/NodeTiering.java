@@ -61,6 +61,7 @@ public final class NodeTiering implements AutoCloseable {
                 directory.path().resolve(CACHE_FILE),
                 config.cacheBytes().bytes(),
                 runtime.threads().calls(),
+                runtime.scheduler(),
                 runtime.nanoClock());
         this.store = new ClusterStore(
                 config.configured() ? runtime.network().openObjectStore(config) : null,

@@ -83,8 +83,8 @@ final class SoleVoter {
 
     private static TierStorage tiers(Path directory, StorageFiles files) {
         try {
-            ExtentCache cache =
-                    new ExtentCache(files, directory.resolve("cache"), 1 << 20, Runnable::run, System::nanoTime);
+            ExtentCache cache = new ExtentCache(
+                    files, directory.resolve("cache"), 1 << 20, Runnable::run, new ManualScheduler(), System::nanoTime);
             return new TierStorage(new MemoryObjectStore(), cache, TierMetrics.NONE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

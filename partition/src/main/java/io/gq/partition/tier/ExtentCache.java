@@ -4,6 +4,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.time.Scheduler;
 import io.gq.partition.tier.ExtentFooter.Chunk;
 import io.gq.partition.tier.LoadCache.Loader;
 import java.io.Closeable;
@@ -47,12 +48,13 @@ public final class ExtentCache implements Closeable {
     private final int readAheadMax;
 
     /** @param threads wait for the store, and grow as needed */
-    public ExtentCache(StorageFiles files, Path path, long bytesMax, Executor threads, LongSupplier nanoClock)
+    public ExtentCache(
+            StorageFiles files, Path path, long bytesMax, Executor threads, Scheduler scheduler, LongSupplier nanoClock)
             throws IOException {
         LoadQueue queue = new LoadQueue(threads);
         this.file = new CacheFile(files, path, bytesMax);
-        this.footers = new LoadCache<>(queue, nanoClock, footer -> true);
-        this.chunks = new LoadCache<>(queue, nanoClock, CachedChunk::isPresent);
+        this.footers = new LoadCache<>(queue, scheduler, nanoClock, footer -> true);
+        this.chunks = new LoadCache<>(queue, scheduler, nanoClock, CachedChunk::isPresent);
         this.readAheadMax = (int) Math.min(READ_AHEAD_CHUNKS_MAX, file.capacity() / ExtentWriter.CHUNK_BYTES / 4);
     }
 

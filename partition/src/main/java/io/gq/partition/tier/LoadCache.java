@@ -2,6 +2,8 @@ package io.gq.partition.tier;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.time.Scheduler;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +27,11 @@ final class LoadCache<K, V> {
     private static final long FAILURE_KEPT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long FAILURE_REPORTED_NS = TimeUnit.MINUTES.toNanos(1);
 
+    /** An unresponsive store fails a request only after minutes. The load continues, but its readers learn the cause before they time out. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+
+    private static final String OVERDUE = "The object store has not responded within " + WAIT_MAX.toSeconds() + " s.";
+
     interface Loader<V> {
         /**
          * Returns a value for each key. May block, and reports a failure as a {@link BrokerException}.
@@ -37,6 +44,7 @@ final class LoadCache<K, V> {
     private record Failure(BrokerException cause, long atNs) {}
 
     private final LoadQueue queue;
+    private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final Predicate<V> valid;
 
@@ -46,15 +54,16 @@ final class LoadCache<K, V> {
     private final Map<K, Load> loading = new HashMap<>();
 
     /** @param valid whether a value can still be used */
-    LoadCache(LoadQueue queue, LongSupplier nanoClock, Predicate<V> valid) {
+    LoadCache(LoadQueue queue, Scheduler scheduler, LongSupplier nanoClock, Predicate<V> valid) {
         this.queue = queue;
+        this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.valid = valid;
     }
 
     /**
      * @throws NotLocalException if the value is being loaded
-     * @throws RemoteReadException why its latest load failed
+     * @throws RemoteReadException why its latest load failed, or that it is overdue
      */
     V get(K key, int bytes, Loader<V> loader) {
         Failure failure;
@@ -96,14 +105,18 @@ final class LoadCache<K, V> {
         }
     }
 
-    /** Returns why a load of such a key failed within the last minute. */
+    /** Returns why a load of such a key failed within the last minute, or that it is overdue. */
     synchronized Optional<String> recentFailure(Predicate<K> keys) {
         long nowNs = nanoClock.getAsLong();
         failures.values().removeIf(failure -> nowNs - failure.atNs() > FAILURE_REPORTED_NS);
         return failures.entrySet().stream()
                 .filter(failure -> keys.test(failure.getKey()))
                 .findFirst()
-                .map(failure -> failure.getValue().cause().getMessage());
+                .map(failure -> failure.getValue().cause().getMessage())
+                .or(() -> loading.entrySet().stream()
+                        .filter(load -> load.getValue().overdue && keys.test(load.getKey()))
+                        .findFirst()
+                        .map(load -> OVERDUE));
     }
 
     synchronized void discard(K key, V value) {
@@ -125,6 +138,9 @@ final class LoadCache<K, V> {
             Load running = loading.get(key);
             load = running != null ? running : new Load(List.of(key), loader);
             load.awaited = true;
+            if (load.overdue) {
+                throw new RemoteReadException(ErrorCode.NOT_READY, OVERDUE);
+            }
             if (running != null) {
                 return running.done;
             }
@@ -138,6 +154,7 @@ final class LoadCache<K, V> {
         final Loader<V> loader;
         final CompletableFuture<Void> done = new CompletableFuture<>();
         volatile boolean awaited;
+        volatile boolean overdue;
 
         Load(List<K> keys, Loader<V> loader) {
             this.keys = keys;
@@ -145,6 +162,11 @@ final class LoadCache<K, V> {
         }
 
         boolean start(int bytes, boolean demanded) {
+            Scheduler.Cancellable timer = scheduler.after(WAIT_MAX, () -> {
+                overdue = true;
+                done.cancel(false);
+            });
+            var unused = done.whenComplete((result, failure) -> timer.cancel());
             if (queue.offer(bytes, demanded, this::run)) {
                 return true;
             }

@@ -25,7 +25,7 @@ public final class NotLocalException extends RemoteReadException {
         this.loaded = loaded;
     }
 
-    /** Runs the action once the load has ended, whether or not it succeeded. The action must not block. */
+    /** Runs the action once the load has succeeded, has failed or is overdue. The action must not block. */
     public void whenLoaded(Runnable action) {
         var unused = loaded.whenComplete((result, failure) -> action.run());
     }

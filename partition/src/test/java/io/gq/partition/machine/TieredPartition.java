@@ -69,6 +69,7 @@ final class TieredPartition {
     final Deque<Runnable> loads = new ArrayDeque<>();
 
     long cacheBytes = 64 << 20;
+    int extentBytes = EXTENT_BYTES;
     TierLeader.Disks disks = TierLeader.Disks.ROOMY;
     LongConsumer relocate = offset -> {};
     PartitionAppender appender;
@@ -98,8 +99,13 @@ final class TieredPartition {
             ObjectStore store, FaultyFiles files, long cacheBytes, Executor loads, InstantSource clock) {
         try {
             files.createDirectories(Path.of("/data"));
-            ExtentCache cache =
-                    new ExtentCache(files, Path.of("/data/cache"), cacheBytes, loads, () -> clock.millis() * 1_000_000);
+            ExtentCache cache = new ExtentCache(
+                    files,
+                    Path.of("/data/cache"),
+                    cacheBytes,
+                    loads,
+                    new ManualScheduler(),
+                    () -> clock.millis() * 1_000_000);
             return new TierStorage(store, cache, TierMetrics.NONE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -141,7 +147,7 @@ final class TieredPartition {
         leader = new TierLeader(
                 LeaderContext.untimed(machine(), group),
                 group.term,
-                outside(Runnable::run, random, EXTENT_BYTES, DELETION_DELAY),
+                outside(Runnable::run, random, extentBytes, DELETION_DELAY),
                 offset -> relocate.accept(offset),
                 () -> woken = true);
     }

@@ -72,13 +72,18 @@ class TieringTest {
 
     @Test
     void shouldEvictEarlyWhenADiskFillsUp() throws IOException {
+        log.extentBytes = 2_000;
+        log.leadNextTerm();
         log.append(30);
 
         log.disks = TierLeader.Disks.NEARLY_FULL;
         log.run();
-        assertThat(log.machine().localStartOffset())
-                .isEqualTo(log.machine().tierStatus().uploadedEndOffset())
-                .isBetween(1L, 59L);
+        assertThat(log.machine().localStartOffset()).isEqualTo(60);
+        log.append(1);
+        log.run();
+        assertThat(log.machine().tierStatus().uploadedEndOffset())
+                .as("no object for each batch")
+                .isEqualTo(60);
 
         log.disks = TierLeader.Disks.FULL;
         log.run();

@@ -23,7 +23,7 @@ public final class TierLeader {
     /** How much space the disks of the partition's replicas have left. */
     public enum Disks {
         ROOMY,
-        /** Everything that is uploaded is evicted. */
+        /** Smaller extents are uploaded, and everything that is uploaded is evicted. */
         NEARLY_FULL,
         /** Writes are rejected, so the remaining records are uploaded too, however few they are. */
         FULL
@@ -87,10 +87,7 @@ public final class TierLeader {
         RetentionPolicy local = config.localRetention();
         long target = local == null ? 0 : eviction.target(local, agreedMs);
         if (uploading.isReady(nowMs)) {
-            uploading.start(
-                    uploader.hasUnfinishedUpload()
-                            ? uploader.finish()
-                            : upload(config, disks == Disks.FULL ? Long.MAX_VALUE : target));
+            uploading.start(uploader.hasUnfinishedUpload() ? uploader.finish() : upload(config, target, disks));
         }
         if (evicting.isReady(nowMs)) {
             // Loaded records are history already, and they do not age until the topic opens.
@@ -103,8 +100,8 @@ public final class TierLeader {
         }
     }
 
-    /** Waits for a full extent, unless a record below {@code dueEnd} is not uploaded. */
-    private @Nullable CompletableFuture<?> upload(PartitionConfig config, long dueEnd) {
+    /** Waits for a full extent, unless a record below {@code dueEnd} is not uploaded or the disks need the space. */
+    private @Nullable CompletableFuture<?> upload(PartitionConfig config, long dueEnd, Disks disks) {
         long from = machine.tierStatus().uploadedEndOffset();
         long to = machine.lastStableOffset();
         if (config.localRetention() == null || hasCompactedPart() || from >= to) {
@@ -112,7 +109,12 @@ public final class TierLeader {
         }
         // Retention by size deletes whole extents.
         int bytesMax = (int) config.retention().segmentBytesMax(outside.extentBytes());
-        return from < dueEnd || machine.tiers().estimateBytes(from, to) >= bytesMax ? uploader.upload(bytesMax) : null;
+        int bytesMin = switch (disks) {
+            case ROOMY -> bytesMax;
+            case NEARLY_FULL -> bytesMax / 16;
+            case FULL -> 0;
+        };
+        return from < dueEnd || machine.tiers().estimateBytes(from, to) >= bytesMin ? uploader.upload(bytesMax) : null;
     }
 
     /** Replicas differ in such a part, and a copy that is made while it is cleaned could keep a value without its tombstone. */

@@ -2,6 +2,7 @@ package io.gq.features.tiering;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.gq.it.cluster.ClusterFixture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,13 +17,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Just enough of S3 for a benchmark, with a fixed latency. A real store runs on other machines, so this one checks no signatures and no
+ * Just enough of S3 to measure the effect of its latency. A real store runs on other machines, so this one checks no signatures and no
  * checksums, which would take the brokers' processors. Its listings are empty.
  */
 final class SlowBucket implements AutoCloseable {
 
     private final Path folder;
-    private final Duration latency;
+    private volatile Duration latency;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
 
@@ -31,15 +32,29 @@ final class SlowBucket implements AutoCloseable {
         this.latency = latency;
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
         server.setExecutor(threads);
-        server.createContext("/", this::serve);
+        server.createContext("/", this::respond);
         server.start();
     }
 
-    String endpoint() {
+    /** Applies to later requests. */
+    void latency(Duration next) {
+        latency = next;
+    }
+
+    /** Makes the brokers use this bucket. */
+    ClusterFixture.Builder serve(ClusterFixture.Builder brokers) throws IOException {
+        Path keys = Files.writeString(
+                folder.resolve("keys"), "[default]\naws_access_key_id = test\naws_secret_access_key = test\n");
+        return brokers.set("tiering.location", "s3://slow")
+                .set("tiering.s3.endpoint", endpoint())
+                .set("tiering.s3.credentials_file", keys.toString());
+    }
+
+    private String endpoint() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    private void serve(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             LockSupport.parkNanos(latency.toNanos());
             Path file = folder.resolve(exchange.getRequestURI().getPath().replace('/', '_'));

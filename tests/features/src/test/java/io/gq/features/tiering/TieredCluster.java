@@ -49,9 +49,13 @@ final class TieredCluster implements AutoCloseable {
     final Path store;
 
     TieredCluster(ClusterFixture.Builder builder, Path store) throws IOException {
-        this.store = Files.createDirectories(store);
-        this.brokers = builder.set("tiering.location", store.toString())
-                .set("tiering.extent_bytes", "128KB")
+        this(Files.createDirectories(store), builder.set("tiering.location", store.toString()));
+    }
+
+    /** @param builder has a {@code tiering.location} */
+    TieredCluster(Path store, ClusterFixture.Builder builder) {
+        this.store = store;
+        this.brokers = builder.set("tiering.extent_bytes", "128KB")
                 .set("tiering.deletion_delay", "0s")
                 .start();
         this.topics = new Topics(brokers);

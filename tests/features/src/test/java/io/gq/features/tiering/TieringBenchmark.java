@@ -17,7 +17,6 @@ import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ReplicaStatus;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,12 +60,7 @@ class TieringBenchmark {
     @BeforeAll
     static void start() throws IOException {
         bucket = new SlowBucket(folder.resolve("bucket"), Duration.ofMillis(30));
-        Path keys = Files.writeString(
-                folder.resolve("keys"), "[default]\naws_access_key_id = bench\naws_secret_access_key = bench\n");
-        cluster = ClusterFixture.named("tiering-benchmark")
-                .set("tiering.location", "s3://bench")
-                .set("tiering.s3.endpoint", bucket.endpoint())
-                .set("tiering.s3.credentials_file", keys.toString())
+        cluster = bucket.serve(ClusterFixture.named("tiering-benchmark"))
                 .set("tiering.cache_bytes", "128MB") // smaller than a replay, so that each one reads the store
                 .set("tiering.upload_bytes_per_second", "0")
                 .set("tiering.deletion_delay", "0s")
