@@ -120,6 +120,7 @@ def append_time(s: Session) -> None:
 def offsets(s: Session) -> None:
     topic = s.create_topic()
     times = {"latest": -1, "earliest": -2, "newest timestamp": -3, "earliest local": -4, "latest tiered": -5}
+    times |= {"earliest pending upload": -6}
     times |= {"time zero": 0, "time inside a batch": PAST_MS + 5, "time after the end": NOW_MS, "unknown marker": -99}
     for state in ("empty", "filled"):
         for case, timestamp in times.items():
