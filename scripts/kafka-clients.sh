@@ -78,5 +78,7 @@ for name in "${names[@]}"; do
     kafkajs | examples) install_node_modules >&2 ;;
   esac
 done
+mkdir "$WORK/store"
+export GQ_TIERING_LOCATION=$WORK/store GQ_TIERING_EXTENT_BYTES=64KB
 start_gq 3
 run_suite clients --work "$WORK" --java "$JAVA" "${names[@]}"

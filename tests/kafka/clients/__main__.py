@@ -9,7 +9,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
-from clients import engines, examples, libraries, mirrormaker, tools
+from clients import engines, examples, libraries, mirrormaker, tiering, tools
 from clients.cluster import Cluster, Command
 from clients.driver import Config, Driver
 from clients.kcat import Kcat
@@ -43,12 +43,12 @@ def drivers(cluster: Cluster) -> dict[str, Driver]:
         "java": Driver(cluster, java("java", "ClientDriver"), modern_java),
         "java-2.1": Driver(cluster, java("java-2.1", "ClientDriver"), eager),
         "spring": Driver(cluster, java("spring", "SpringDriver"), modern_java),
-        "kcat": Kcat(cluster, ["kcat", "-b", cluster.bootstrap], librdkafka, sets_timestamps=False),
-        "confluent-kafka": Driver(cluster, python("confluent"), librdkafka | kip848),
+        "kcat": Kcat(cluster, ["kcat", "-b", cluster.bootstrap], librdkafka, sets_timestamps=False, seeks=True),
+        "confluent-kafka": Driver(cluster, python("confluent"), librdkafka | kip848, seeks=True),
         "kafka-python": Driver(cluster, python("kafka_python"), eager),
         "aiokafka": Driver(cluster, python("aiokafka", cluster.work / "aiokafka/bin/python"), eager),
         "kafkajs": Driver(
-            cluster, ["node", cluster.root / "tests/kafka/node/driver.mjs"], eager, codecs=("none", "gzip")
+            cluster, ["node", cluster.root / "tests/kafka/node/driver.mjs"], eager, codecs=("none", "gzip"), seeks=True
         ),
     }
 
@@ -65,7 +65,7 @@ def attempt(title: str, check: Callable[[], None]) -> str:
 
 def library_row(pool: ThreadPoolExecutor, name: str, driver: Driver) -> Row:
     row: Row = [name, pool.submit(driver.version), ", ".join(driver.codecs[1:])]
-    for check in (libraries.records, libraries.gaps):
+    for check in (libraries.records, libraries.gaps, tiering.evicted):
         row.append(pool.submit(attempt, f"{name}, {check.__name__}", partial(check, name, driver)))
     for protocol in PROTOCOLS:
         groups = partial(libraries.groups, name, driver, protocol)
@@ -97,7 +97,7 @@ def main() -> int:
             list(pool.map(partial(libraries.write_native_topic, cluster), CODECS))
         library_rows = [library_row(pool, name, driver) for name, driver in selected.items()]
         rows: list[Row] = [[title, pool.submit(attempt, title, partial(run, cluster))] for title, run in others.items()]
-        report = table(["Client", "Version", "Codecs", "Records", "Gaps", *PROTOCOLS], library_rows)
+        report = table(["Client", "Version", "Codecs", "Records", "Gaps", "Evicted", *PROTOCOLS], library_rows)
         report += table(["Program", "Result"], rows)
         # The other checks have finished, so these can kill brokers.
         checks = engines.CHECKS | {"mirrormaker": ("MirrorMaker 2, both directions", mirrormaker.both_directions)}

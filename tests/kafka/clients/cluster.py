@@ -68,21 +68,32 @@ class Cluster:
 
     def append(self, topic: str, partition: int, batch: bytes) -> int:
         data = [{"Name": topic, "PartitionData": [{"Index": partition, "Records": batch}]}]
-        result = self._at_leader("Produce", "PartitionResponses", Acks=-1, TimeoutMs=30_000, TopicData=data)
+        result = self._at_leader(
+            "Produce", "Responses", "PartitionResponses", Acks=-1, TimeoutMs=30_000, TopicData=data
+        )
         return int(result["BaseOffset"])
 
     def stored_codecs(self, topic: str) -> set[str]:
         """The codecs of partition 0. Some clients silently stop compressing if they dislike the API versions."""
-        topics = [{"Topic": topic, "Partitions": [{"PartitionMaxBytes": 1 << 20}]}]
-        result = self._at_leader("Fetch", "Partitions", Topics=topics, MinBytes=1, MaxWaitMs=5000)
-        return {header.codec for header, _ in batches.split(result["Records"])}
+        return {header.codec for header in self.batch_headers(topic, 0)}
 
-    def _at_leader(self, api: str, partitions_field: str, **request: Any) -> Struct:
+    def batch_headers(self, topic: str, offset: int) -> list[batches.Header]:
+        """Fetches up to 1 MB of partition 0."""
+        topics = [{"Topic": topic, "Partitions": [{"FetchOffset": offset, "PartitionMaxBytes": 1 << 20}]}]
+        result = self._at_leader("Fetch", "Responses", "Partitions", Topics=topics, MinBytes=1, MaxWaitMs=5000)
+        return [header for header, _ in batches.split(result["Records"])]
+
+    def offset(self, topic: str, timestamp: int) -> int:
+        """Looks up an offset of partition 0. A negative timestamp has its meaning in ListOffsets."""
+        topics = [{"Name": topic, "Partitions": [{"Timestamp": timestamp}]}]
+        return int(self._at_leader("ListOffsets", "Topics", "Partitions", ReplicaId=-1, Topics=topics)["Offset"])
+
+    def _at_leader(self, api: str, topics_field: str, partitions_field: str, **request: Any) -> Struct:
         result: Struct = {}
 
         def served_by(broker: Struct) -> bool:
             response = self.call(api, 10, f"{broker['Host']}:{broker['Port']}", **request)
-            result.update(response["Responses"][0][partitions_field][0])
+            result.update(response[topics_field][0][partitions_field][0])
             return result["ErrorCode"] not in NOT_LEADER_YET
 
         wait_for("a leader", lambda: any(map(served_by, self.call("Metadata", 4)["Brokers"])))

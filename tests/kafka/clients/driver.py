@@ -5,7 +5,8 @@ A driver reads one line of JSON with `bootstrap` and an `action`. Bytes are writ
 - `version` prints the library's version.
 - `produce` creates the topics in `create`, sends the `batches` in order and fails unless all are acknowledged.
 - `consume` joins `group` with `topics` and `config`, and prints a line of JSON per record. When its standard input
-  closes, it commits and leaves.
+  closes, it commits and leaves. If the driver `seeks`, `start` may name the `offset` (-2 for the earliest) or the
+  `timestamp` from which it reads partition 0 of the only topic.
 """
 
 import json
@@ -21,6 +22,7 @@ from clients.cluster import TIMEOUT_S, Cluster, Command, expect, run, wait_for
 from protocol.batches import CODECS
 
 Config = dict[str, str]
+Start = dict[str, int]
 Process = subprocess.Popen[bytes]
 
 
@@ -67,6 +69,7 @@ class Driver:
     protocols: dict[str, Config]
     codecs: Sequence[str] = CODECS
     sets_timestamps: bool = True
+    seeks: bool = False
 
     def version(self) -> str:
         return run(self.command, self._line("version")).strip()
@@ -76,8 +79,8 @@ class Driver:
         run(self.command, self._line("produce", create=create, batches=encoded))
 
     @contextmanager
-    def consume(self, group: str, topics: list[str], config: Config) -> Iterator[Member]:
-        with tempfile.TemporaryFile() as log, self._start(group, topics, config, log) as process:
+    def consume(self, group: str, topics: list[str], config: Config, start: Start | None = None) -> Iterator[Member]:
+        with tempfile.TemporaryFile() as log, self._start(group, topics, config, start, log) as process:
             member = Member(process)
             reader = threading.Thread(target=self._collect, args=[member])
             reader.start()
@@ -98,10 +101,10 @@ class Driver:
     def _line(self, action: str, **fields: Any) -> bytes:
         return json.dumps({"action": action, "bootstrap": self.cluster.bootstrap, **fields}).encode() + b"\n"
 
-    def _start(self, group: str, topics: list[str], config: Config, log: IO[bytes]) -> Process:
+    def _start(self, group: str, topics: list[str], config: Config, start: Start | None, log: IO[bytes]) -> Process:
         process = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log)
         stdin = cast(IO[bytes], process.stdin)
-        stdin.write(self._line("consume", group=group, topics=topics, config=config))
+        stdin.write(self._line("consume", group=group, topics=topics, config=config, start=start))
         stdin.flush()
         return process
 

@@ -8,7 +8,7 @@ from itertools import groupby
 from typing import IO
 
 from clients.cluster import run
-from clients.driver import Batch, Config, Driver, Message, Process, Received
+from clients.driver import Batch, Config, Driver, Message, Process, Received, Start
 
 KEY_END = "<key>"
 RECORD_END = "<end>"
@@ -36,10 +36,16 @@ class Kcat(Driver):
         empty_as_null = ["-Z"] if message.value is None else []
         return ["-p", str(message.partition), "-K", KEY_END, "-D", RECORD_END, *headers, *empty_as_null]
 
-    def _start(self, group: str, topics: list[str], config: Config, log: IO[bytes]) -> Process:
+    def _start(self, group: str, topics: list[str], config: Config, start: Start | None, log: IO[bytes]) -> Process:
         settings = [f"-X{name}={value}" for name, value in (CONSUMER | config).items()]
-        command = [*self.command, *settings, "-J", "-u", "-G", group, *topics]
-        return subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log)
+        source = ["-C", "-t", *topics, "-p", "0", "-o", self._position(start)] if start else ["-G", group, *topics]
+        return subprocess.Popen([*self.command, *settings, "-J", "-u", *source], stdout=subprocess.PIPE, stderr=log)
+
+    @staticmethod
+    def _position(start: Start) -> str:
+        if "timestamp" in start:
+            return f"s@{start['timestamp']}"
+        return "beginning" if start["offset"] < 0 else str(start["offset"])
 
     def _stop(self, process: Process) -> None:
         process.terminate()

@@ -8,8 +8,10 @@ import kafkajs from 'kafkajs';
 /**
  * @typedef {{partition: number, key: string | null, value: string | null, timestamp: number,
  *   headers: [string, string][]}} Outgoing
+ * @typedef {{offset: number} | {timestamp: number}} Start
  * @typedef {{action: string, bootstrap: string, create: Record<string, number>, group: string, topics: string[],
- *   batches: {topic: string, codec: string, records: Outgoing[]}[], config: Record<string, string>}} Command
+ *   batches: {topic: string, codec: string, records: Outgoing[]}[], config: Record<string, string>,
+ *   start: Start | null}} Command
  */
 
 const lines = createInterface({ input: stdin })[Symbol.asyncIterator]();
@@ -51,11 +53,32 @@ async function produce() {
   await producer.disconnect();
 }
 
+/**
+ * @param {string} topic
+ * @param {Start} start
+ */
+async function locate(topic, start) {
+  if ('offset' in start) {
+    return String(start.offset);
+  }
+  const admin = kafka.admin();
+  await admin.connect();
+  const [found] = await admin.fetchTopicOffsetsByTimestamp(topic, start.timestamp);
+  await admin.disconnect();
+  return String(found?.offset);
+}
+
 async function consume() {
   const rackId = command.config['client.rack'] ?? '';
   const consumer = kafka.consumer({ groupId: command.group, maxWaitTimeInMs: 500, rackId });
   await consumer.connect();
   await consumer.subscribe({ topics: command.topics, fromBeginning: true });
+  if (command.start) {
+    const topic = String(command.topics[0]);
+    const offset = await locate(topic, command.start);
+    // kafkajs can seek only once it runs, and fetches as soon as it has joined.
+    consumer.on(consumer.events.GROUP_JOIN, () => consumer.seek({ topic, partition: 0, offset }));
+  }
   await consumer.run({
     eachMessage: async ({ topic, partition, message }) => {
       const record = {

@@ -2,7 +2,7 @@
 
 import confluent_kafka
 from command import Json, contents, dispatch, emit, watch_input
-from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
 from confluent_kafka.cimpl import NewTopic
 
@@ -24,10 +24,19 @@ def produce(command: Json) -> None:
         producer.flush()
 
 
+def locate(consumer: Consumer, topic: str, start: Json) -> list[TopicPartition]:
+    if "timestamp" in start:
+        return consumer.offsets_for_times([TopicPartition(topic, 0, start["timestamp"])])
+    return [TopicPartition(topic, 0, start["offset"])]
+
+
 def consume(command: Json) -> None:
     config = {"bootstrap.servers": command["bootstrap"], "group.id": command["group"], "auto.offset.reset": "earliest"}
     consumer = Consumer(config | {"check.crcs": True, "auto.commit.interval.ms": 200} | command["config"])
-    consumer.subscribe(command["topics"])
+    if command["start"]:
+        consumer.assign(locate(consumer, command["topics"][0], command["start"]))
+    else:
+        consumer.subscribe(command["topics"])
     running = watch_input()
     while running():
         for message in consumer.consume(100, 0.1):
