@@ -12,25 +12,25 @@ import java.io.PrintStream;
 import java.time.Duration;
 
 /** A {@code gq-admin} command on a thread of its own, whose output can be read while it runs. */
-final class RunningMirror implements AutoCloseable {
+public final class RunningMirror implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final Thread thread;
 
-    RunningMirror(String... arguments) {
+    public RunningMirror(String... arguments) {
         Terminal terminal =
                 new Terminal(InputStream.nullInputStream(), output, new PrintStream(output, true, UTF_8), false, false);
         thread = new Thread(() -> GqAdmin.commandLine(terminal).execute(arguments));
         thread.start();
     }
 
-    String output() {
+    public String output() {
         return output.toString(UTF_8);
     }
 
-    void awaitOutput(String pattern) {
+    public void awaitOutput(String pattern) {
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).containsPattern(pattern));
     }
 
