@@ -8,8 +8,8 @@ usage() {
   cat <<U
 usage: kafka-migration.sh [--short | --rate | --only SCENARIO,...] [--megabytes N] [--port-offset P]
 
-Starts Kafka $(kafka_version) with TLS and SASL and a gq cluster, and tests gq-admin import-kafka and promote: compacted and transactional
-topics, consumer groups, kill -9 of the command and of brokers on both sides, diverging sources, and failover to a second gq cluster.
+Starts Kafka $(kafka_version) with TLS and SASL and a gq cluster, and tests gq-admin import-kafka and promote: compacted, transactional
+and tiered topics, consumer groups, kill -9 of the command and of brokers on both sides, diverging sources, and failover to a second gq cluster.
 
   --short               One gq broker, and no scenario that restarts a broker.
   --only SCENARIO,...   Run only these scenarios, as named in the output.
@@ -42,6 +42,10 @@ for port in 9192 9193 9292; do
 done
 
 prepare
+if [[ ,$selection, == *,all,* || ,$selection, == *,tiered,* ]]; then
+  plugin=$(cached kafka-remote-storage "$SOURCES/java/remote-storage.xml" from_maven "-Dkafka.version=$(kafka_version)")
+  ln -s "$plugin" "$WORK/remote-storage"
+fi
 "$GQ_ROOT/scripts/make-certificates.sh" "$WORK/keys" kafka,127.0.0.1 > /dev/null
 PYTHONPATH=$SOURCES "$PYTHON" -u -m migration --root "$GQ_ROOT" --work "$WORK" --java "$JAVA" --kafka-jars "$KAFKA_JARS" \
   --port-offset "$OFFSET" --nodes "$nodes" --megabytes "$megabytes" "$selection"

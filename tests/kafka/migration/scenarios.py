@@ -312,6 +312,38 @@ def divergence(world: World) -> None:
     expect("the deleted key", [record for record in copy.read("div.compacted") if record.key == b"k5"], [])
 
 
+def tiered(world: World) -> None:
+    """Imports records that Kafka has only in its remote storage, and the settings of its tiered topics."""
+    source, gq = world.source, world.gq
+    world.kafka.restart_with_tiered_storage()
+    remote = {"remote.storage.enable": "true"}
+    local = {"local.retention.ms": "1000", "local.retention.bytes": "1000000"}
+    source.create("cold.evicted", 2, remote | local | {"segment.ms": "100"})
+    source.create("cold.defaults", 1, remote)
+    source.create("cold.frozen", 1, remote | {"remote.log.copy.disable": "true"})
+    source.create("cold.untiered", 1, local)
+    write_transactions(source, "cold.evicted")
+    ends = [end for _, end in source.bounds("cold.evicted")]
+    wait_for(
+        "Kafka to evict the transactions",
+        lambda: all(world.kafka.local_start("cold.evicted", p) >= end for p, end in enumerate(ends)),
+    )
+
+    report = {topic["topic"]: topic for topic in gq.admin(*world.importing("cold.*"))["topics"]}
+    expect("verified records", report["cold.evicted"]["records_verified"], 480)
+    expect_same(source, world.copy, "cold.evicted")
+    expect("the ignored setting is reported", "remote.log.copy.disable" in str(report["cold.frozen"]["notes"]), True)
+    for topic, wanted in {
+        "cold.evicted": ["true", "1000", "1000000"],
+        "cold.defaults": ["true", "-1", "-1"],
+        "cold.frozen": ["true", "-1", "-1"],
+        "cold.untiered": ["false", "21600000", "-1"],
+    }.items():
+        config = gq.admin("describe-topic", topic)["config"]
+        found = [config[key] for key in ("tiered", "local_retention_ms", "local_retention_bytes")]
+        expect(f"tiering settings of {topic}", found, wanted)
+
+
 def rate(world: World, megabytes: int) -> None:
     """Rates count the bytes of record values, like those of gq bench."""
     gq = world.gq
@@ -335,4 +367,4 @@ def rate(world: World, megabytes: int) -> None:
 
 
 SHORT = [migrate, mirror, failover]
-ALL = [*SHORT, rejections, kills, divergence]
+ALL = [*SHORT, rejections, kills, divergence, tiered]

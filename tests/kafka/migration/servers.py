@@ -75,6 +75,26 @@ ssl.truststore.location={self.work}/keys/ca.crt
             self.process = subprocess.Popen([*self.java, "kafka.Kafka", str(self.config)], stdout=log, stderr=log)
         wait_for("Kafka to listen", self.listening)
 
+    def restart_with_tiered_storage(self) -> None:
+        with self.config.open("a") as config:
+            config.write(f"""
+remote.log.storage.system.enable=true
+remote.log.storage.manager.class.name=org.apache.kafka.server.log.remote.storage.LocalTieredStorage
+remote.log.storage.manager.class.path={self.work}/remote-storage/*
+rsm.config.dir={self.work}/kafka-store
+remote.log.metadata.manager.listener.name=PLAINTEXT
+rlmm.config.remote.log.metadata.topic.num.partitions=1
+rlmm.config.remote.log.metadata.topic.replication.factor=1
+rlmm.config.remote.log.metadata.topic.min.isr=1
+remote.log.manager.task.interval.ms=200
+log.retention.check.interval.ms=200
+""")
+        self.kill()
+        self.start()
+
+    def local_start(self, topic: str, partition: int) -> int:
+        return min(int(segment.stem) for segment in (self.data / f"{topic}-{partition}").glob("*.log"))
+
     def listening(self) -> bool:
         expect("Kafka's exit code", self.process and self.process.poll(), None)
         with socket.socket() as probe:
@@ -95,7 +115,9 @@ class Gq:
     def start(self) -> None:
         """Also restarts brokers that were killed."""
         options = ["--nodes", str(self.nodes), "--dir", str(self.folder), "--port-offset", str(self.offset)]
-        run([self.root / "scripts/start-cluster.sh", *options])
+        store = self.folder.with_suffix(".store")
+        store.mkdir(exist_ok=True)
+        run([self.root / "scripts/start-cluster.sh", *options], GQ_TIERING_LOCATION=str(store))
 
     def stop(self) -> None:
         subprocess.run(
