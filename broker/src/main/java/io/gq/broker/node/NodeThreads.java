@@ -40,6 +40,9 @@ public interface NodeThreads extends AutoCloseable {
     /** Calls between brokers and other short work that may wait; grows with need. */
     Executor calls();
 
+    /** For uploads to and loads from the object store. They grow as needed, and yield the processors to all other work. */
+    Executor transfers();
+
     /** Starts elections, which wait for the disk. */
     Executor candidates();
 

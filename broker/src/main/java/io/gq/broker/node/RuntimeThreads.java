@@ -43,6 +43,7 @@ public final class RuntimeThreads implements NodeThreads {
     private final ExecutorService deleting;
     private final ExecutorService reads;
     private final ExecutorService calls;
+    private final ExecutorService transfers;
     private final ExecutorService letters;
     private final ExecutorService letterScans;
     private final ExecutorService routes;
@@ -81,6 +82,7 @@ public final class RuntimeThreads implements NodeThreads {
         raftIo = new IoThreads(
                 Math.max(1, Math.min(RAFT_IO_THREADS_MAX, cores / 2)), RuntimeThreads::prompt, RuntimeThreads::named);
         calls = Executors.newCachedThreadPool(named("gq-calls"));
+        transfers = Executors.newCachedThreadPool(patient("gq-transfers"));
         candidates = idling(CANDIDATE_THREADS, prompt("gq-candidates"));
     }
 
@@ -188,6 +190,11 @@ public final class RuntimeThreads implements NodeThreads {
     }
 
     @Override
+    public ExecutorService transfers() {
+        return transfers;
+    }
+
+    @Override
     public ExecutorService candidates() {
         return candidates;
     }
@@ -265,6 +272,7 @@ public final class RuntimeThreads implements NodeThreads {
         letterScans.shutdown();
         api.shutdown();
         passwords.shutdown();
+        transfers.shutdown();
         ExecutorService[] awaited = {
             timer,
             mesh,

@@ -60,7 +60,7 @@ public final class NodeTiering implements AutoCloseable {
                 directory.files(),
                 directory.path().resolve(CACHE_FILE),
                 config.cacheBytes().bytes(),
-                runtime.threads().calls(),
+                runtime.threads().transfers(),
                 runtime.scheduler(),
                 runtime.nanoClock());
         this.store = new ClusterStore(
@@ -120,7 +120,7 @@ public final class NodeTiering implements AutoCloseable {
     }
 
     private StoreQueue queue(LongSupplier bytesPerSecond) {
-        return new StoreQueue(runtime.threads().calls(), runtime.scheduler(), runtime.nanoClock(), bytesPerSecond);
+        return new StoreQueue(runtime.threads().transfers(), runtime.scheduler(), runtime.nanoClock(), bytesPerSecond);
     }
 
     private boolean hasObjects(HostedPartition replica) {

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class ExtentCache implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExtentCache.class);
-    private static final int READ_AHEAD_CHUNKS_MAX = 20;
+    private static final int READ_AHEAD_CHUNKS_MAX = 32;
 
     /** A request costs more CPU time than the transfer of one chunk. */
     private static final int REQUEST_CHUNKS_MAX = 4;

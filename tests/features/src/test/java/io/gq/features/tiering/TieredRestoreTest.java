@@ -2,6 +2,7 @@ package io.gq.features.tiering;
 
 import static io.gq.features.tiering.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gq.it.cluster.ClusterFixture;
 import java.io.IOException;
@@ -56,6 +57,9 @@ class TieredRestoreTest {
         target.run("restore", "--from", backup);
 
         assertThat(target.objects(target.topics.info("history"))).isNotEmpty();
+        // The broker checks its disk only periodically, so a fast restore could also finish by overfilling it.
+        await().atMost(TieredCluster.PATIENCE)
+                .until(() -> target.brokers.node(1).metric("gq_disk_free_bytes").orElseThrow() > 1 << 20);
         target.assertConsumes("history", 0, RECORDS);
     }
 }

@@ -44,10 +44,27 @@ class TieringBenchmark {
 
     private static final int PAIRS = Integer.getInteger("pairs", 5);
     private static final int RECORDS_PER_MB = 1_024;
-    private static final int SLICE_MB = 1_024;
+    private static final int SLICE_MB = 512;
     private static final int HISTORY_MB = 512;
     private static final int TAIL_MB = 64;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("warmUp", 100));
+
+    /** The options of {@code bin/launch.sh}, in place of those that make a test's brokers start quickly. */
+    private static final List<String> PRODUCTION_JVM = List.of(
+            "-Xms1g",
+            "-Xmx1g",
+            "-XX:-UseSerialGC",
+            "-XX:+UseG1GC",
+            "-XX:G1HeapRegionSize=4m",
+            "-XX:ThreadPriorityPolicy=1",
+            "-XX:+UseTransparentHugePages",
+            "-XX:TieredStopAtLevel=4",
+            "-XX:CompileThresholdScaling=1",
+            "-XX:MaxInlineLevel=7",
+            "-XX:FreqInlineSize=150",
+            "-XX:InlineSmallCode=1000",
+            "-XX:LoopOptsCount=5");
 
     @TempDir
     static Path folder;
@@ -57,6 +74,9 @@ class TieringBenchmark {
     private static Topics topics;
     private static GqClient client;
 
+    /** On the connection of the replay, a response would wait behind its records. */
+    private static GqClient probeClient;
+
     @BeforeAll
     static void start() throws IOException {
         bucket = new SlowBucket(folder.resolve("bucket"), Duration.ofMillis(30));
@@ -65,21 +85,24 @@ class TieringBenchmark {
                 .set("tiering.upload_bytes_per_second", "0")
                 .set("tiering.deletion_delay", "0s")
                 .set("moves.bytes_per_second", "0")
+                .set("balance.enabled", "false")
                 .set("raft.snapshot_entries", "20000")
                 .set("storage.preallocate_bytes", "4MB")
                 .set("storage.cleanup_interval", "5s")
                 .build();
         for (BrokerProcess broker : cluster.brokers()) {
-            List.of("-Xmx1g", "-XX:TieredStopAtLevel=4").forEach(broker::jvmOption);
+            PRODUCTION_JVM.forEach(broker::jvmOption);
         }
         cluster.startAll();
         topics = new Topics(cluster);
         client = cluster.connect();
+        probeClient = cluster.connect();
     }
 
     @AfterAll
     static void stop() {
         client.close();
+        probeClient.close();
         cluster.close();
         bucket.close();
     }
@@ -89,6 +112,12 @@ class TieringBenchmark {
         topics.deleteAll();
     }
 
+    /** One broker leads all topics, so that they share its compiled code, and a replay competes with the probe. */
+    private static void create(String topic, Map<String, String> config) {
+        topics.create(topic, 1, 3, config);
+        admin("transfer-leader", topic, "--partition", "0", "--to", "1");
+    }
+
     private static Map<String, String> tiered(int localMb) {
         return Map.of("tiered", "true", "local_retention_bytes", localMb + "MB");
     }
@@ -96,9 +125,10 @@ class TieringBenchmark {
     /** The time of a tiered slice includes its uploads, so that none of their work falls into the other topic's. */
     @Test
     void produce() {
-        topics.create("plain", 1, 3, Map.of("retention_bytes", "256MB"));
-        topics.create("tiered", 1, 3, tiered(256));
+        create("plain", Map.of("retention_bytes", "256MB"));
+        create("tiered", tiered(256));
         double[][] seconds = pairs(
+                WARM_UP,
                 () -> seconds(() -> write("plain", SLICE_MB)),
                 () -> seconds(() -> {
                     write("tiered", SLICE_MB);
@@ -112,24 +142,27 @@ class TieringBenchmark {
 
     @Test
     void replay() {
-        topics.create("local", 1, 3);
-        topics.create("remote", 1, 3, tiered(1));
-        topics.create("probe", 1, 3);
+        create("local", Map.of());
+        create("remote", tiered(1));
+        create("probe", Map.of());
         write("local", HISTORY_MB);
         write("remote", HISTORY_MB);
         awaitEvicted("remote", 8);
 
         report(
                 "replay MB/s, local and remote",
-                pairs(() -> seconds(() -> read("local")), () -> seconds(() -> read("remote"))),
+                pairs(WARM_UP, () -> seconds(() -> read("local")), () -> seconds(() -> read("remote"))),
                 time -> HISTORY_MB / time);
         report(
                 "produce p99 ms, alone and during a remote replay",
-                pairs(() -> p99Ms(() -> LockSupport.parkNanos(3_000_000_000L)), () -> p99Ms(() -> read("remote"))),
+                pairs(
+                        WARM_UP.dividedBy(2),
+                        () -> p99Ms(() -> LockSupport.parkNanos(3_000_000_000L)),
+                        () -> p99Ms(() -> read("remote"))),
                 ms -> ms);
         report(
                 "produce p99 ms, during a local and a remote replay",
-                pairs(() -> p99Ms(() -> read("local")), () -> p99Ms(() -> read("remote"))),
+                pairs(Duration.ZERO, () -> p99Ms(() -> read("local")), () -> p99Ms(() -> read("remote"))),
                 ms -> ms);
     }
 
@@ -144,18 +177,21 @@ class TieringBenchmark {
 
         report(
                 "new replica s, short and ten times the history",
-                pairs(() -> copy("short"), () -> copy("long")),
+                pairs(Duration.ZERO, () -> copy("short"), () -> copy("long")),
                 time -> time);
     }
 
     private static double copy(String topic) {
-        double seconds = seconds(() -> setReplicas(topic, 2));
-        setReplicas(topic, 1);
+        double seconds = 0;
+        for (int i = 0; i < 3; i++) { // a move proceeds in steps of a second
+            seconds += seconds(() -> admin("set-replicas", topic, "2")) / 3;
+            admin("set-replicas", topic, "1");
+        }
         return seconds;
     }
 
-    private static void setReplicas(String topic, int replicas) {
-        Tool.Run run = new AdminTool(cluster).run("set-replicas", topic, Integer.toString(replicas));
+    private static void admin(String... arguments) {
+        Tool.Run run = new AdminTool(cluster).run(arguments);
         assertThat(run.exit()).as(run.out() + run.err()).isZero();
     }
 
@@ -183,7 +219,7 @@ class TieringBenchmark {
     /** Sends one record at a time, up to 200 per second, for as long as the load runs. */
     private static double p99Ms(Runnable load) {
         List<Double> latenciesMs = new ArrayList<>();
-        try (Producer producer = client.producer().build()) {
+        try (Producer producer = probeClient.producer().build()) {
             ProducerRecord record = ProducerRecord.ofText("probe", "x");
             producer.sendAndWait(record);
             CompletableFuture<Void> running = CompletableFuture.runAsync(load);
@@ -215,15 +251,19 @@ class TieringBenchmark {
         return (System.nanoTime() - startNs) / 1e9;
     }
 
-    /** Leaves out a first pair, and alternates the order. */
-    private static double[][] pairs(DoubleSupplier first, DoubleSupplier second) {
-        double[][] pairs = new double[PAIRS + 1][2];
-        for (int i = 0; i <= PAIRS; i++) {
+    /** Runs at least one pair to warm up, and then alternates the order. */
+    private static double[][] pairs(Duration warmUp, DoubleSupplier first, DoubleSupplier second) {
+        long warmNs = System.nanoTime() + warmUp.toNanos();
+        do {
+            var unused = first.getAsDouble() + second.getAsDouble();
+        } while (System.nanoTime() - warmNs < 0);
+        double[][] pairs = new double[PAIRS][2];
+        for (int i = 0; i < PAIRS; i++) {
             for (int side : i % 2 == 0 ? List.of(0, 1) : List.of(1, 0)) {
                 pairs[i][side] = (side == 0 ? first : second).getAsDouble();
             }
         }
-        return Arrays.copyOfRange(pairs, 1, PAIRS + 1);
+        return pairs;
     }
 
     private static void report(String measure, double[][] pairs, DoubleUnaryOperator figure) {

@@ -99,6 +99,11 @@ final class SimulatedThreads implements NodeThreads {
     }
 
     @Override
+    public Executor transfers() {
+        return calls();
+    }
+
+    @Override
     public Executor candidates() {
         return process;
     }
