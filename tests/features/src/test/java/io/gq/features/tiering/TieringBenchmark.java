@@ -19,14 +19,11 @@ import io.gq.proto.v1.ReplicaStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleSupplier;
 import java.util.function.DoubleUnaryOperator;
@@ -34,12 +31,16 @@ import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares tiered with ordinary topics on three brokers whose store has a latency of 30 ms. */
 @Timeout(1_800)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TieringBenchmark {
 
     private static final int PAIRS = Integer.getInteger("pairs", 5);
@@ -74,9 +75,6 @@ class TieringBenchmark {
     private static Topics topics;
     private static GqClient client;
 
-    /** On the connection of the replay, a response would wait behind its records. */
-    private static GqClient probeClient;
-
     @BeforeAll
     static void start() throws IOException {
         bucket = new SlowBucket(folder.resolve("bucket"), Duration.ofMillis(30));
@@ -96,13 +94,12 @@ class TieringBenchmark {
         cluster.startAll();
         topics = new Topics(cluster);
         client = cluster.connect();
-        probeClient = cluster.connect();
     }
 
     @AfterAll
     static void stop() {
         client.close();
-        probeClient.close();
+
         cluster.close();
         bucket.close();
     }
@@ -141,7 +138,8 @@ class TieringBenchmark {
     }
 
     @Test
-    void replay() {
+    @Order(Order.DEFAULT + 1) // it lowers the priority of this process for good
+    void replay() throws IOException, InterruptedException {
         create("local", Map.of());
         create("remote", tiered(1));
         create("probe", Map.of());
@@ -153,17 +151,24 @@ class TieringBenchmark {
                 "replay MB/s, local and remote",
                 pairs(WARM_UP, () -> seconds(() -> read("local")), () -> seconds(() -> read("remote"))),
                 time -> HISTORY_MB / time);
-        report(
-                "produce p99 ms, alone and during a remote replay",
-                pairs(
-                        WARM_UP.dividedBy(2),
-                        () -> p99Ms(() -> LockSupport.parkNanos(3_000_000_000L)),
-                        () -> p99Ms(() -> read("remote"))),
-                ms -> ms);
-        report(
-                "produce p99 ms, during a local and a remote replay",
-                pairs(Duration.ZERO, () -> p99Ms(() -> read("local")), () -> p99Ms(() -> read("remote"))),
-                ms -> ms);
+        try (LatencyProbe probe = new LatencyProbe(cluster.bootstrap(), "probe")) {
+            DoubleSupplier alone = () -> probe.p99MsDuring(() -> LockSupport.parkNanos(4_000_000_000L));
+            DoubleSupplier replaying =
+                    () -> probe.p99MsDuring(() -> List.of("remote", "remote").forEach(TieringBenchmark::read));
+            report(
+                    "produce p99 ms, alone and during a replay",
+                    pairs(WARM_UP.dividedBy(2), alone, replaying),
+                    ms -> ms);
+            yieldProcessors();
+            report(
+                    "the same, if the consumer and the store yield the processors",
+                    pairs(Duration.ZERO, alone, replaying),
+                    ms -> ms);
+            report(
+                    "replay MB/s, local and remote, if they yield",
+                    pairs(Duration.ZERO, () -> seconds(() -> read("local")), () -> seconds(() -> read("remote"))),
+                    time -> HISTORY_MB / time);
+        }
     }
 
     @Test
@@ -216,21 +221,12 @@ class TieringBenchmark {
         }
     }
 
-    /** Sends one record at a time, up to 200 per second, for as long as the load runs. */
-    private static double p99Ms(Runnable load) {
-        List<Double> latenciesMs = new ArrayList<>();
-        try (Producer producer = probeClient.producer().build()) {
-            ProducerRecord record = ProducerRecord.ofText("probe", "x");
-            producer.sendAndWait(record);
-            CompletableFuture<Void> running = CompletableFuture.runAsync(load);
-            while (!running.isDone()) {
-                latenciesMs.add(1_000 * seconds(() -> producer.sendAndWait(record)));
-                LockSupport.parkNanos(5_000_000);
-            }
-            running.join();
-        }
-        Collections.sort(latenciesMs);
-        return latenciesMs.get(latenciesMs.size() * 99 / 100);
+    /** A consumer and a store would run on other machines, so they may use only the processor time that the brokers leave. */
+    private static void yieldProcessors() throws IOException, InterruptedException {
+        String threads = "/proc/" + ProcessHandle.current().pid() + "/task";
+        new ProcessBuilder("sh", "-c", "renice -n 19 -p $(ls " + threads + ")")
+                .start()
+                .waitFor();
     }
 
     private static ReplicaStatus onLeader(String topic) {
