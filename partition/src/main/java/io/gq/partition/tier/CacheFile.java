@@ -15,12 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheFile implements Closeable {
 
+    /** The kernel would otherwise write the file back in one burst, and every sync on that disk would wait for it. */
+    private static final int UNSYNCED_BYTES_MAX = 4 << 20;
+
     private final StorageFiles files;
     private final Path path;
     private final long capacity;
 
     private volatile @Nullable StorageFile file;
     private volatile long end;
+    private long syncedEnd; // guarded by this
     private boolean closed; // guarded by this
 
     /** Deletes what an earlier process has left. The file is created by the first append. */
@@ -49,6 +53,11 @@ final class CacheFile implements Closeable {
         long position = bytes.remaining() <= untilWrap ? end : end + untilWrap;
         end = position + bytes.remaining(); // first, so that a reader notices that it was overwritten
         open.write(bytes.duplicate(), position % capacity);
+        if (end - syncedEnd >= UNSYNCED_BYTES_MAX) {
+            syncedEnd = Long.MAX_VALUE; // a file is never synced again after a failure
+            open.force();
+            syncedEnd = end;
+        }
         return position;
     }
 

@@ -23,13 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker's cache of footers, on the heap, and of chunks, on its disk. No method waits for the object store: a miss starts a load and
+ * A broker's cache of footers, on the heap, and of chunks, on the heap and then on its disk. No method waits for the object store: a miss starts a load and
  * throws a {@link NotLocalException}, and a failed load a {@link RemoteReadException}. Thread-safe.
  */
 public final class ExtentCache implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExtentCache.class);
-    private static final int READ_AHEAD_CHUNKS_MAX = 32;
+    private static final int HEAP_BYTES_MAX = 32 << 20;
+
+    /** Fits on the heap together with the rest of its first and last requests. */
+    private static final int READ_AHEAD_CHUNKS_MAX = 24;
 
     /** A request costs more CPU time than the transfer of one chunk. */
     private static final int REQUEST_CHUNKS_MAX = 4;
@@ -43,6 +46,7 @@ public final class ExtentCache implements Closeable {
     }
 
     private final CacheFile file;
+    private final HeapChunks heap;
     private final LoadCache<Key, ExtentFooter> footers;
     private final LoadCache<Key, CachedChunk> chunks;
     private final int readAheadMax;
@@ -53,6 +57,7 @@ public final class ExtentCache implements Closeable {
             throws IOException {
         LoadQueue queue = new LoadQueue(threads);
         this.file = new CacheFile(files, path, bytesMax);
+        this.heap = new HeapChunks(Math.min(HEAP_BYTES_MAX, bytesMax / 2));
         this.footers = new LoadCache<>(queue, scheduler, nanoClock, footer -> true);
         this.chunks = new LoadCache<>(queue, scheduler, nanoClock, CachedChunk::isPresent);
         this.readAheadMax = (int) Math.min(READ_AHEAD_CHUNKS_MAX, file.capacity() / ExtentWriter.CHUNK_BYTES / 4);
@@ -100,7 +105,7 @@ public final class ExtentCache implements Closeable {
     }
 
     /**
-     * Reads whole batches of the chunk, starting with the one that contains the offset. Reads the disk.
+     * Reads whole batches of the chunk, starting with the one that contains the offset. May read the disk.
      *
      * @param bytesMax does not limit the first batch, and neither does {@code toOffset}
      * @param readAhead receives the number of following chunks to prefetch, if this is the chunk's first read
@@ -148,11 +153,11 @@ public final class ExtentCache implements Closeable {
         return logged(awaited -> {
             List<ByteBuffer> contents = objects.batches(extent, range);
             int next = Math.min(readAheadMax, awaited.getAsBoolean() ? Math.max(1, 4 * readAhead) : readAhead);
-            List<CachedChunk> stored = new ArrayList<>();
+            List<CachedChunk> stored = contents.stream()
+                    .map(batches -> new CachedChunk(file, batches, readAhead > 0, next))
+                    .toList();
             try {
-                for (ByteBuffer batches : contents) {
-                    stored.add(CachedChunk.store(file, batches, next));
-                }
+                heap.add(stored);
             } catch (IOException e) {
                 objects.metrics().failed(TierMetrics.Operation.READ);
                 throw cacheFailed(e);

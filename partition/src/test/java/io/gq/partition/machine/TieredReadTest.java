@@ -8,6 +8,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.io.StorageFile;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordBatches;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.tier.Extent;
@@ -26,10 +27,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Reads of evicted records. */
 class TieredReadTest {
+
+    private static final Path CACHE = Path.of("/data/cache");
 
     private final TieredPartition log = new TieredPartition();
 
@@ -186,6 +191,67 @@ class TieredReadTest {
         return requests;
     }
 
+    /** Writing the history once more would compete with the write-ahead log for the disk. */
+    @Test
+    void shouldNotWriteToTheDiskDuringAReplay() {
+        evictLarge(100);
+
+        readWithoutPause(new AtomicLong(), 100);
+
+        assertThat(log.cacheFiles.usedBytes()).isZero();
+    }
+
+    @Test
+    void shouldLoadNoChunkTwiceForAReaderThatSeeks() {
+        evictLarge(60);
+        LongConsumer read = offset -> log.loading(() -> log.machine().read(offset, 1));
+        LongStream.range(0, 60).map(index -> 59 - index).forEach(read);
+        AtomicInteger requests = countRequests();
+
+        LongStream.range(0, 60).forEach(read);
+
+        assertThat(requests).hasValue(0);
+    }
+
+    @Test
+    void shouldKeepTheChunksThatASlowReaderHasNotReached() {
+        evictLarge(100);
+        AtomicLong slow = new AtomicLong();
+        readWithoutPause(slow, 3);
+        log.runLoads();
+        readWithoutPause(new AtomicLong(30), 100);
+
+        assertThat(log.machine().read(slow.get(), 1).nextOffset()).isEqualTo(4);
+    }
+
+    /** The kernel would write a large cache back in one burst, which stalls every sync on that disk. */
+    @Test
+    void shouldSyncTheCacheFileInSmallSteps() throws IOException {
+        evictLarge(80);
+        log.cacheFiles.failForce(CACHE::equals, 4);
+
+        assertThatThrownBy(() -> LongStream.range(0, 80)
+                        .forEach(index -> log.loading(() -> log.machine().read(79 - index, 1))))
+                .hasMessageContaining("The cache of tiered records cannot be used");
+
+        assertThat(log.cacheFiles.readAll(CACHE).length).isLessThan(20 << 20);
+        log.clock.advance(Duration.ofSeconds(10));
+        LongStream.range(0, 80).forEach(index -> log.loading(() -> log.machine().read(79 - index, 1)));
+        assertThat(log.cacheFiles.forcesAfterFailure()).isZero();
+    }
+
+    /** Each record fills a chunk. */
+    private void evictLarge(int records) {
+        log.extentBytes = 16 << 20;
+        log.restart();
+        for (int i = 0; i < records; i++) {
+            RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE, 1 << 20);
+            builder.append(i, null, ByteBuffer.allocate(900_000), List.of());
+            log.appender.append(builder.build()).join();
+        }
+        log.age();
+    }
+
     @Test
     void shouldReadAHistoryOfManyTimesTheCache() throws IOException {
         log.cacheBytes = 1_000;
@@ -194,14 +260,17 @@ class TieredReadTest {
 
         assertThat(log.consume()).isEqualTo(values(0, 600));
         assertThat(log.consume()).isEqualTo(values(0, 600));
-        assertThat(log.cacheFiles.readAll(Path.of("/data/cache")).length).isLessThanOrEqualTo(1_000);
+        assertThat(log.cacheFiles.readAll(CACHE).length).isLessThanOrEqualTo(1_000);
     }
 
     @Test
     void shouldLoadAChunkAgainWhoseCachedCopyIsCorrupt() throws IOException {
+        log.cacheBytes = 2_000; // half of that fits on the heap
+        log.restart();
         evict(20);
         assertThat(log.consume()).isEqualTo(values(0, 40));
-        try (StorageFile cache = log.cacheFiles.open(Path.of("/data/cache"))) {
+        assertThat(log.cacheFiles.readAll(CACHE)).isNotEmpty();
+        try (StorageFile cache = log.cacheFiles.open(CACHE)) {
             for (int position = 5; position < cache.size(); position += 70) {
                 cache.write(ByteBuffer.wrap(new byte[] {0x55}), position);
             }
