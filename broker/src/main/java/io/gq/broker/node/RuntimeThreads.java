@@ -78,7 +78,7 @@ public final class RuntimeThreads implements NodeThreads {
         audit = idling(1, named("gq-audit"));
         passwords = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(PASSWORDS_QUEUED_MAX), named("gq-passwords"));
-        serving = Executors.newFixedThreadPool(callThreads, named("gq-serving"));
+        serving = Executors.newFixedThreadPool(callThreads, prompt("gq-serving"));
         raftIo = new IoThreads(
                 Math.max(1, Math.min(RAFT_IO_THREADS_MAX, cores / 2)), RuntimeThreads::prompt, RuntimeThreads::named);
         calls = Executors.newCachedThreadPool(named("gq-calls"));
@@ -124,11 +124,13 @@ public final class RuntimeThreads implements NodeThreads {
         };
     }
 
+    @SuppressWarnings("ThreadPriorityCheck")
     public static ThreadFactory named(String name) {
         AtomicInteger number = new AtomicInteger();
         return task -> {
             Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
             thread.setDaemon(true);
+            thread.setPriority(Thread.NORM_PRIORITY); // otherwise it depends on which thread happens to grow the pool
             thread.setUncaughtExceptionHandler((t, e) -> LOG.error("uncaught exception thread={}", t.getName(), e));
             return thread;
         };
