@@ -101,5 +101,7 @@ public enum FindingKind {
     /** A Raft group acknowledged a write while a majority of its voters was stopped. */
     COMMIT_WITHOUT_QUORUM,
     /** A Raft group made no progress although a majority of its voters was running. */
-    STALLED_WITH_QUORUM
+    STALLED_WITH_QUORUM,
+    /** The memory, threads or files of a broker kept growing under a steady load. */
+    RESOURCE_GROWTH
 }

@@ -183,6 +183,7 @@ record ChaosReport(
         faults.put("metadata_faults", counts(FindingKind.METADATA_REGRESSED));
         faults.put("backup_faults", counts(FindingKind.BACKUP_INCOMPLETE, FindingKind.BACKUP_INCONSISTENT));
         faults.put("quorum_faults", counts(FindingKind.COMMIT_WITHOUT_QUORUM, FindingKind.STALLED_WITH_QUORUM));
+        faults.put("resource_faults", counts(FindingKind.RESOURCE_GROWTH));
         return faults;
     }
 

@@ -6,9 +6,11 @@ import io.gq.chaos.workload.BackupWorkload;
 import io.gq.chaos.workload.HalfMessageWorkload;
 import io.gq.chaos.workload.KafkaTransactionWorkload;
 import io.gq.chaos.workload.MetadataWatch;
+import io.gq.chaos.workload.ResourceWatch;
 import io.gq.chaos.workload.RestoreTarget;
 import io.gq.chaos.workload.RouteWorkload;
 import io.gq.chaos.workload.SettingsWorkload;
+import io.gq.chaos.workload.ShortLivedClients;
 import io.gq.chaos.workload.Workload;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.load.Pace;
@@ -51,6 +53,12 @@ final class OptionalWorkloads implements AutoCloseable {
         }
         if (plan.has(RunOption.SETTINGS) || plan.has(RunOption.SECURE)) {
             add(new MetadataWatch(cluster, ChaosRun.TOPIC));
+        }
+        if (plan.has(RunOption.SHORT_LIVED)) {
+            add(new ShortLivedClients(cluster, plan.topicConfig(), pace));
+        }
+        if (plan.has(RunOption.RESOURCES)) {
+            add(new ResourceWatch(cluster, plan.schedule().end(), pace));
         }
         if (plan.has(RunOption.BACKUP)) { // last, because it kills the cluster when it finishes
             add(new BackupWorkload(cluster, new RestoreTarget(plan.dir()), backedUp, pace, seed));

@@ -20,6 +20,8 @@ enum RunOption {
     KAFKA_TRANSACTIONS("Kafka's transactional producer, with a read_committed consumer and a copying loop"),
     BACKUP("backups are taken during the faults, and two are restored and compared at the end"),
     TIERED("the topics are evicted to an object store within seconds: a directory, or a bucket on loopback with --s3"),
+    SHORT_LIVED("clients connect and leave: REST, the console, job batches, a schedule and a share group"),
+    RESOURCES("heap, native memory, threads and files must stay level; for long runs whose faults restart no broker"),
     LEAN("omits groups, queues, jobs, delays and compaction, to leave the processors to the other options");
 
     /** These faults assume that every group has a replica on every broker. */

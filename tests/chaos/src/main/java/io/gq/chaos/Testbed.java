@@ -1,6 +1,7 @@
 package io.gq.chaos;
 
 import io.gq.chaos.workload.LoadUser;
+import io.gq.chaos.workload.ResourceWatch;
 import io.gq.it.cluster.BrokerPorts;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
@@ -145,6 +146,9 @@ final class Testbed implements AutoCloseable {
             if (plan.has(RunOption.TIERED)) {
                 TieredStore.configure(builder, plan);
             }
+            if (plan.has(RunOption.SHORT_LIVED)) {
+                builder.set("http.api", "write"); // it is off by default in a network namespace
+            }
             secure = plan.has(RunOption.SECURE) ? LoadUser.secure(builder) : null;
             ClusterFixture cluster = secure == null ? builder.build() : secure.cluster();
             for (BrokerProcess broker : cluster.brokers()) {
@@ -157,6 +161,9 @@ final class Testbed implements AutoCloseable {
                     launcher.addAll(shims.get(index).launcher());
                 }
                 broker.launcher(launcher);
+                if (plan.has(RunOption.RESOURCES)) {
+                    ResourceWatch.configure(broker);
+                }
                 broker.listenForKafka(broker.ports().grpc() + 10_000);
                 if (secure != null) {
                     secure.useTls(broker, "kafka");

@@ -327,10 +327,14 @@ public final class BrokerProcess implements AutoCloseable {
                 });
     }
 
+    public URI uri(String path) {
+        return URI.create("http://" + host + ":" + ports.http() + path);
+    }
+
     /** Empty where nobody answers. */
     public Optional<HttpResponse<String>> get(String path) {
         try {
-            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + host + ":" + ports.http() + path))
+            HttpRequest request = HttpRequest.newBuilder(uri(path))
                     .timeout(Duration.ofSeconds(5))
                     .build();
             return Optional.of(HTTP.send(request, HttpResponse.BodyHandlers.ofString()));

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -216,6 +217,11 @@ public final class ClusterFixture implements AutoCloseable {
         Map<String, Object> config = new TreeMap<>(login.kafka());
         config.put("bootstrap.servers", kafkaBootstrap());
         return config;
+    }
+
+    /** Returns the bearer token for the REST API, if the cluster requires one. */
+    public Optional<String> token() {
+        return login.token();
     }
 
     ClientLogin login() {

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -184,7 +185,8 @@ public final class SecureCluster implements AutoCloseable {
                         "ssl.truststore.location", certificates.caFile().toString(),
                         "sasl.mechanism", "PLAIN",
                         "sasl.jaas.config", JAAS.formatted(token.token().id(), token.text())),
-                toolLogin(ADMIN)));
+                toolLogin(ADMIN),
+                Optional.of(token.text())));
     }
 
     private List<String> toolLogin(String user) {
