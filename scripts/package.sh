@@ -166,7 +166,7 @@ traces() {
 
 # Installs the package on this machine, whose files only seem to change; starts the broker as its unit does; removes and purges it.
 deb() {
-  local root="$WORK/deb/root" start status=0 left
+  local root="$WORK/deb/root" start status=0 left page
   mkdir "$WORK/deb"
   mount -t tmpfs gq "$WORK/deb"
   mkdir "$WORK/deb/upper" "$WORK/deb/work" "$root"
@@ -183,6 +183,9 @@ deb() {
   ln -s ../doc/gq "$root/usr/share/gq/docs" # the link that an upgrade finds; see preinst
   chroot "$root" dpkg --install /tmp/gq.deb >> "$WORK/dpkg" 2>&1
   [ ! -L "$root/usr/share/gq/docs" ] || fail "/usr/share/gq/docs is a link (expected: the manual, beside the files that it links to)"
+  while read -r page; do
+    [ -f "$root$page" ] || fail "the package refers to $page, but does not install it"
+  done < <(grep -rhoE '/usr/share/[a-z/]+\.md' "$GQ_ROOT/dist/src/deb")
   start=$(sed -n 's/^ExecStart=//p' "$root/usr/lib/systemd/system/gq.service")
   # shellcheck disable=SC2086  # the words of a command
   chroot --userspec gq:gq "$root" env -i PATH=/usr/bin:/bin $start > "$WORK/gq.log" 2>&1 &
