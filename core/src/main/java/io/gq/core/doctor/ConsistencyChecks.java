@@ -56,6 +56,7 @@ final class ConsistencyChecks {
             for (Survey.Setting setting : survey.settings().get(node)) {
                 unread.remove(node);
                 if (setting.key().equals("max_message_size")
+                        || setting.key().equals("tiering.location")
                         || setting.key().equals(PEER_IDENTITIES)
                         || setting.key().startsWith("topics.")
                         || setting.key().startsWith("scaling.")) {

@@ -20,7 +20,7 @@ final class MachineChecks {
 
     private static final Set<String> UNSAFE_FILE_SYSTEMS = Set.of("tmpfs", "ramfs", "nfs", "nfs4", "cifs", "smbfs");
     private static final String FREE_SPACE =
-            "Grow the volume or the quota, or shorten retention; see gq-admin list-topics --size.";
+            "Grow the volume or the quota, or shorten retention (local_retention_ms for a tiered topic); see gq-admin list-topics --size.";
 
     private MachineChecks() {}
 

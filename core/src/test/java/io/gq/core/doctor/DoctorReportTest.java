@@ -151,6 +151,12 @@ class DoctorReportTest {
     }
 
     @Test
+    void shouldFindABrokerWithAnotherObjectStore() {
+        third.store = "s3://b";
+        assertFinds("settings", "warning", "tiering.location differs: s3://a on brokers 1, 2; s3://b on broker 3");
+    }
+
+    @Test
     void shouldCompareThePeerIdentitiesInAnyOrder() {
         nodes.get(1).peers = "c, b,a";
         third.peers = "a,b,c,d";
@@ -209,6 +215,7 @@ class DoctorReportTest {
                         node.id,
                         List.of(
                                 new Survey.Setting("max_message_size", node.messageSize, false),
+                                new Survey.Setting("tiering.location", node.store, false),
                                 new Survey.Setting("peer_identities", node.peers, false)));
             } else {
                 failures.put(node.address, new BrokerException(node.failure, "failed"));
@@ -237,6 +244,7 @@ class DoctorReportTest {
         boolean alive = true;
         String version = "0.3.0";
         String messageSize = "1MB";
+        String store = "s3://a";
         String peers = "a,b,c";
         ClockOffset clock = new ClockOffset(0, 1);
         Disk disk = new Disk("OK", 50 * GB, 100 * GB, GB, "ext4");
