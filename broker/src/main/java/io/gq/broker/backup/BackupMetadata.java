@@ -19,7 +19,7 @@ final class BackupMetadata {
         return !topic.name().equals(CoordinatorTopic.NAME) && !topic.loading();
     }
 
-    /** Leaves out brokers, placement, counters and the cluster's secret. */
+    /** Leaves out brokers, placement, counters, the object store's state and the cluster's secret. */
     static ClusterImageRecord of(ClusterImage image, Map<String, String> topicDefaults) {
         ClusterImageRecord whole = ClusterImageCodec.toRecord(image);
         ClusterImageRecord.Builder kept = whole.toBuilder()
@@ -31,6 +31,7 @@ final class BackupMetadata {
                 .clearRoster()
                 .clearDeletedTopics()
                 .clearTopics()
+                .clearTiering()
                 .putAllTopicDefaults(topicDefaults);
         if (whole.hasSecurity()) {
             kept.getSecurityBuilder().clearSecret().clearLastRequestId();
