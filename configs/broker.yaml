@@ -43,7 +43,7 @@ insecure: false
 # broker-to-broker API. The broker reloads this list from the file every 10 s; see docs/security/tls.md.
 peer_identities: []
 
-# The initial security state of the cluster; see docs/security/access.md. Each setting takes effect once, so no file can open a
+# Security; see docs/security/access.md. mode and admin_password_file are only the cluster's initial state, so no file can open a
 # cluster that is enforced.
 security:
   # open admits any caller. enforced requires a login and denies what no ACL allows; it needs mutual TLS between brokers.
@@ -275,7 +275,7 @@ tiering:
   # An existing directory that all brokers share, or s3://bucket/prefix. It must name the same store on every broker, and
   # no other cluster may use it. Empty disables tiering.
   location: ""
-  # Size of the file in data_dir that caches records read from the store. At least 32MB.
+  # Maximum size of the file in data_dir that caches records read from the store. At least 32MB.
   cache_bytes: 1GB
   # Size of an uploaded object, from 16KB to 32MB.
   extent_bytes: 32MB

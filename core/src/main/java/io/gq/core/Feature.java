@@ -23,7 +23,7 @@ public enum Feature {
     GROUP_SUBSCRIPTIONS(3),
     /** Kafka's consumer protocol, share groups, group settings, and deleting offsets of a group that has members. */
     KAFKA_GROUPS(3),
-    /** The trim command that deletes records on request, unless a queue or a delayed delivery needs them. */
+    /** The trim command that deletes records on request, unless a feature still holds them. */
     RECORD_DELETION(3),
     /** Topic settings that are stored only to be reported to Kafka clients. */
     KAFKA_TOPIC_SETTINGS(3),

@@ -15,7 +15,7 @@ final class AskOptions {
     @Option(
             names = "--delay",
             paramLabel = "TIME",
-            description = "Deliver the records this long after the broker receives them. At most one year.")
+            description = "Deliver the records this long after the broker receives them. At most 366 days.")
     @Nullable
     Duration delay;
 

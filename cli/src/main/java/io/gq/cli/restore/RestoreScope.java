@@ -66,7 +66,7 @@ final class RestoreScope {
     @Option(
             names = "--security",
             negatable = true,
-            description = "Restore users, tokens, ACLs, quotas and tenants, which needs a superuser."
+            description = "Restore users, tokens, issuers, ACLs, quotas and tenants, which needs a superuser."
                     + " Default: only without --topics.")
     @Nullable
     Boolean security;

@@ -126,7 +126,7 @@ public final class RetentionProposer {
         return trim(startOffset, Long.MIN_VALUE, false, PartitionCommand.UNVERSIONED);
     }
 
-    /** Like {@link #trimTo}, but rejected if a queue or a delayed delivery needs one of the records. Needs feature level 3. */
+    /** Like {@link #trimTo}, but rejected if a feature still holds one of the records. Needs feature level 3. */
     public CompletableFuture<Outcome> deleteRecords(long startOffset) {
         return trim(startOffset, Long.MIN_VALUE, true, PartitionCommand.UNVERSIONED);
     }

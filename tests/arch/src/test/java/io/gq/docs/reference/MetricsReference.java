@@ -33,7 +33,7 @@ final class MetricsReference {
 
                         - Every metric has a `node` label, and a `cluster` label if `cluster_name` is set.
                         - A histogram has `_bucket`, `_count` and `_sum` series, and a `_max` gauge for the recent maximum.
-                        - Series with a `group`, `queue` or `topic` label come from the broker that coordinates the group or
+                        - Most series with a `group`, `queue` or `topic` label come from the broker that coordinates the group or
                           leads the partition, and may be absent while there is nothing to report. Aggregate them across brokers.
                         - Brokers also export Micrometer's standard JVM, process and system metrics, which are not listed here.
                         """)
