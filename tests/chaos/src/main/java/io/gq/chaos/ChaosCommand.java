@@ -223,7 +223,11 @@ public final class ChaosCommand implements Callable<Integer> {
         long drawn = seed == null ? System.nanoTime() & Integer.MAX_VALUE : seed;
         boolean each = cell.seconds() == 0;
         Duration time = Duration.ofSeconds(cell.seconds());
-        Schedule schedule = each ? Schedule.once(drawn, cell.kinds()) : Schedule.repeated(drawn, time, cell.kinds());
+        Schedule schedule = each
+                ? Schedule.once(drawn, cell.kinds())
+                : cell.options().contains(RunOption.RESOURCES)
+                        ? Schedule.sparse(drawn, time, cell.kinds())
+                        : Schedule.repeated(drawn, time, cell.kinds());
         Path base = Objects.requireNonNull(dir).toAbsolutePath().normalize();
         Path place = matrix == null ? base.resolve("run") : base.resolve(cell.name()); // what a cell found stays
         return new ChaosPlan(

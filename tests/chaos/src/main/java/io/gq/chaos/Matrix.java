@@ -111,6 +111,11 @@ final class Matrix {
                 2 * seconds,
                 "secure,checkpoints,five-brokers,idle,routes,half-messages,kafka-transactions,backup,lean",
                 "kill,pause,disk-full,controller-quorum,partition-quorum"));
+        cells.add(with(
+                "soak",
+                21 * seconds,
+                "resources,short-lived,secure,checkpoints,routes,half-messages,kafka-transactions,backup,tiered",
+                "topic-churn,pause"));
         return cells;
     }
 

@@ -58,7 +58,7 @@ final class OptionalWorkloads implements AutoCloseable {
             add(new ShortLivedClients(cluster, plan.topicConfig(), pace));
         }
         if (plan.has(RunOption.RESOURCES)) {
-            add(new ResourceWatch(cluster, plan.schedule().end(), pace));
+            add(new ResourceWatch(cluster, plan.schedule().end()));
         }
         if (plan.has(RunOption.BACKUP)) { // last, because it kills the cluster when it finishes
             add(new BackupWorkload(cluster, new RestoreTarget(plan.dir()), backedUp, pace, seed));

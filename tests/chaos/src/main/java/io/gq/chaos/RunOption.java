@@ -21,7 +21,7 @@ enum RunOption {
     BACKUP("backups are taken during the faults, and two are restored and compared at the end"),
     TIERED("the topics are evicted to an object store within seconds: a directory, or a bucket on loopback with --s3"),
     SHORT_LIVED("clients connect and leave: REST, the console, job batches, a schedule and a share group"),
-    RESOURCES("heap, native memory, threads and files must stay level; for long runs whose faults restart no broker"),
+    RESOURCES("heap, native memory, threads and files must stay level, under a lighter load and one fault per minute"),
     LEAN("omits groups, queues, jobs, delays and compaction, to leave the processors to the other options");
 
     /** These faults assume that every group has a replica on every broker. */

@@ -61,6 +61,20 @@ record Schedule(long seed, List<Step> steps) {
         }
     }
 
+    /** The kinds in turn, one per minute, so that the cluster is healthy most of the time. The last one ends with the duration. */
+    static Schedule sparse(long seed, Duration duration, List<FaultKind> kinds) {
+        Random random = new Random(seed);
+        List<Step> steps = new ArrayList<>();
+        long count = Math.max(1, duration.toMinutes());
+        for (int index = 0; index < count; index++) {
+            FaultKind kind = kinds.get(index % kinds.size());
+            Duration hold = Duration.ofMillis(Math.min(hold(kind, random), duration.toMillis()));
+            Duration end = duration.multipliedBy(index + 1L).dividedBy(count);
+            steps.add(new Step(kind, end.minus(hold), hold, random.nextLong()));
+        }
+        return new Schedule(seed, steps);
+    }
+
     /** Each kind once, one after the other, in the order given. */
     static Schedule once(long seed, List<FaultKind> kinds) {
         Random random = new Random(seed);

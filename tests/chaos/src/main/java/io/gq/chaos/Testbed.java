@@ -25,6 +25,9 @@ final class Testbed implements AutoCloseable {
     /** The standard workloads leave processor time to those of the options. */
     private static final int SIDE_STRETCH_WITH_OPTIONS = 5;
 
+    /** A backlog in a saturated cluster would look like a leak. */
+    private static final int STRETCH_IN_SOAK = 3;
+
     private static final String DATA_KEPT = "gq.it.keep";
 
     private final Path dir;
@@ -80,7 +83,10 @@ final class Testbed implements AutoCloseable {
         Builder(ChaosPlan plan) {
             this.plan = plan;
             this.dir = plan.dir().toAbsolutePath();
-            this.pace = new Pace(plan.sparing(), plan.options().isEmpty() ? 1 : SIDE_STRETCH_WITH_OPTIONS);
+            this.pace = new Pace(
+                    plan.sparing(),
+                    plan.has(RunOption.RESOURCES) ? STRETCH_IN_SOAK : 1,
+                    plan.options().isEmpty() ? 1 : SIDE_STRETCH_WITH_OPTIONS);
         }
 
         Testbed build(int portOffset, boolean loopback) {

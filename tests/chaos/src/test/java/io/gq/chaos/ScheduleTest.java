@@ -21,6 +21,15 @@ class ScheduleTest {
     }
 
     @Test
+    void shouldEndOneFaultPerMinuteInASparseSchedule() {
+        Schedule schedule = Schedule.sparse(1, Duration.ofMinutes(3), List.of(FaultKind.PAUSE, FaultKind.KILL));
+
+        assertThat(schedule.steps())
+                .map(step -> step.kind().label() + " " + step.end().toSeconds())
+                .containsExactly("pause 60", "kill 120", "pause 180");
+    }
+
+    @Test
     void shouldBeTheSameWhenSeedIsTheSame() {
         assertThat(Schedule.repeated(7, LONG, ALL)).isEqualTo(Schedule.repeated(7, LONG, ALL));
         assertThat(Schedule.repeated(7, LONG, ALL)).isNotEqualTo(Schedule.repeated(8, LONG, ALL));

@@ -38,7 +38,7 @@ public final class ResourceWatch implements Workload {
     private final Queue<Sample> samples = new ConcurrentLinkedQueue<>();
     private final Workers workers = new Workers();
 
-    /** Selects the launcher's collector, and makes the entire heap resident, so that the rest of the resident memory is native. */
+    /** Selects the launcher's collector and priorities, and makes the entire heap resident, so that the rest of the resident memory is native. */
     public static void configure(BrokerProcess broker) {
         Stream.of(
                         "-Xms" + HEAP_MB + "m",
@@ -46,18 +46,19 @@ public final class ResourceWatch implements Workload {
                         "-XX:+AlwaysPreTouch",
                         "-XX:-UseSerialGC",
                         "-XX:+UseG1GC",
+                        "-XX:ThreadPriorityPolicy=1",
                         "-XX:G1HeapRegionSize=4m")
                 .forEach(broker::jvmOption);
     }
 
-    public ResourceWatch(ClusterFixture cluster, Duration run, Pace pace) {
+    public ResourceWatch(ClusterFixture cluster, Duration run) {
         List<BrokerProcess> brokers = cluster.brokers();
         brokerCount = brokers.size();
         long intervalMs = Math.max(INTERVAL_MIN.toMillis(), run.toMillis() / SAMPLES);
         // The brokers take turns, because a full collection stops each for a moment.
         workers.repeat(
                 "resources",
-                pace,
+                new Pace(false),
                 Duration.ofMillis(intervalMs / brokerCount),
                 number -> sample(brokers.get((int) (number % brokerCount))));
     }

@@ -29,7 +29,7 @@ public final class ShortLivedClients implements Workload {
 
     private static final String TOPIC = "visits";
     private static final String QUEUE = "/queues/visit-jobs";
-    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final List<String> PAGES = List.of(
             "/cluster",
             "/topics",
@@ -106,7 +106,9 @@ public final class ShortLivedClients implements Workload {
         RestSession api = api(number);
         String member = "'member': 'm" + number + "'";
         JsonNode page = api.send(
-                "POST", "/groups/visits/poll", "{" + member + ", 'topics': ['" + TOPIC + "'], 'wait_ms': 10000}");
+                "POST",
+                "/groups/visits/poll",
+                "{" + member + ", 'topics': ['" + TOPIC + "'], 'wait_ms': 15000, 'session_ms': 10000}");
         api.send("POST", "/groups/visits/leave", "{" + member + ", 'cursor': " + page.get("cursor") + "}");
         return !page.path("items").isEmpty();
     }

@@ -12,17 +12,22 @@ public final class Pace {
     private static final long SLOW_NS = 100_000_000;
 
     private final boolean sparing;
+    private final int stretch;
     private final int sideStretch;
     private volatile long leastNs;
     private volatile boolean idle;
 
     /** @param sparing false: always at full speed */
     public Pace(boolean sparing) {
-        this(sparing, 1);
+        this(sparing, 1, 1);
     }
 
-    /** @param sideStretch by which the intervals of {@link #nextAside} are multiplied */
-    public Pace(boolean sparing, int sideStretch) {
+    /**
+     * @param stretch by which all intervals are multiplied
+     * @param sideStretch by which those of {@link #nextAside} are multiplied again
+     */
+    public Pace(boolean sparing, int stretch, int sideStretch) {
+        this.stretch = stretch;
         this.sideStretch = sideStretch;
         this.sparing = sparing;
     }
@@ -63,7 +68,7 @@ public final class Pace {
             return System.nanoTime();
         }
         long least = leastNs;
-        long next = everyNs >= least ? lastNs + everyNs : System.nanoTime() + least;
+        long next = everyNs * stretch >= least ? lastNs + everyNs * stretch : System.nanoTime() + least;
         LockSupport.parkNanos(next - System.nanoTime());
         return next;
     }
