@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.impl.KeptConfigurations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,27 @@ class PooledGroupsTest {
             cluster.write(group, "b");
             await().until(() -> first.machine(group).words().contains("b"));
             assertThat(Files.getLastModifiedTime(members)).isEqualTo(written[0]);
+        }
+    }
+
+    @Test
+    void shouldNotKeepAConfigurationForEachPastTerm(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3)) {
+            GroupId group = cluster.create();
+            for (int term = 0; term < 4; term++) {
+                cluster.write(group, "a");
+                TestCluster.Host leader = cluster.awaitLeader(group);
+                NodeId next =
+                        cluster.host(leader == cluster.host(1) ? 2 : 1).self.node();
+                cluster.get(leader.group(group).transferLeadership(next, TestCluster.LONG));
+            }
+            cluster.write(group, "b");
+
+            for (TestCluster.Host host : cluster.hosts.values()) {
+                await().until(() -> KeptConfigurations.of(
+                                host.raft.hosted(group).orElseThrow().division())
+                        == 1);
+            }
         }
     }
 

@@ -35,6 +35,7 @@ final class PooledUpdater extends StateMachineUpdater {
     private final StateMachine machine;
     private final UpdatedMachine updated;
     private final GroupLog log;
+    private final ConfigurationHistory configurations;
     private final Turn turn;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -60,6 +61,7 @@ final class PooledUpdater extends StateMachineUpdater {
         this.machine = server.getStateMachine();
         this.updated = updated;
         this.log = (GroupLog) server.getState().getLog();
+        this.configurations = new ConfigurationHistory(server.getState());
         this.applied = log.getSnapshotIndex();
         this.checkpointed = applied;
         this.turn = new Turn(runtime, this::step, runtime.rounds(), this::tryApply);
@@ -187,6 +189,7 @@ final class PooledUpdater extends StateMachineUpdater {
     private void confirm(LogEntryProto entry) {
         machine.event().notifyConfigurationChanged(entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry());
         server.getRole().getLeaderState().ifPresent(leader -> leader.checkReady(entry));
+        configurations.committed(entry.getIndex());
         machine.event().notifyTermIndexUpdated(entry.getTerm(), entry.getIndex());
     }
 
