@@ -31,6 +31,11 @@ public final class ExtentCache implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(ExtentCache.class);
     private static final int HEAP_BYTES_MAX = 32 << 20;
 
+    // The entries for chunks and footers take heap, so a small cache has fewer of them.
+    private static final int BYTES_PER_ENTRY = 128 << 10;
+    private static final int ENTRIES_MIN = 512;
+    private static final int ENTRIES_MAX = 8_192;
+
     /** Fits on the heap together with the rest of its first and last requests. */
     private static final int READ_AHEAD_CHUNKS_MAX = 24;
 
@@ -56,10 +61,11 @@ public final class ExtentCache implements Closeable {
             StorageFiles files, Path path, long bytesMax, Executor threads, Scheduler scheduler, LongSupplier nanoClock)
             throws IOException {
         LoadQueue queue = new LoadQueue(threads);
+        int entriesMax = (int) Math.max(ENTRIES_MIN, Math.min(ENTRIES_MAX, bytesMax / BYTES_PER_ENTRY));
         this.file = new CacheFile(files, path, bytesMax);
         this.heap = new HeapChunks(Math.min(HEAP_BYTES_MAX, bytesMax / 2));
-        this.footers = new LoadCache<>(queue, scheduler, nanoClock, footer -> true);
-        this.chunks = new LoadCache<>(queue, scheduler, nanoClock, CachedChunk::isPresent);
+        this.footers = new LoadCache<>(queue, scheduler, nanoClock, entriesMax, footer -> true);
+        this.chunks = new LoadCache<>(queue, scheduler, nanoClock, entriesMax, CachedChunk::isPresent);
         this.readAheadMax = (int) Math.min(READ_AHEAD_CHUNKS_MAX, file.capacity() / ExtentWriter.CHUNK_BYTES / 4);
     }
 

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadCache<K, V> {
 
-    private static final int ENTRIES_MAX = 8_192;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long FAILURE_KEPT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long FAILURE_REPORTED_NS = TimeUnit.MINUTES.toNanos(1);
@@ -46,6 +45,7 @@ final class LoadCache<K, V> {
     private final LoadQueue queue;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
+    private final int entriesMax;
     private final Predicate<V> valid;
 
     // Guarded by this.
@@ -54,10 +54,11 @@ final class LoadCache<K, V> {
     private final Map<K, Load> loading = new HashMap<>();
 
     /** @param valid whether a value can still be used */
-    LoadCache(LoadQueue queue, Scheduler scheduler, LongSupplier nanoClock, Predicate<V> valid) {
+    LoadCache(LoadQueue queue, Scheduler scheduler, LongSupplier nanoClock, int entriesMax, Predicate<V> valid) {
         this.queue = queue;
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
+        this.entriesMax = entriesMax;
         this.valid = valid;
     }
 
@@ -208,9 +209,9 @@ final class LoadCache<K, V> {
         }
     }
 
-    private static <K, T> void put(Map<K, T> map, K key, T value) {
+    private <T> void put(Map<K, T> map, K key, T value) {
         map.put(key, value);
-        if (map.size() > ENTRIES_MAX) {
+        if (map.size() > entriesMax) {
             map.remove(map.keySet().iterator().next());
         }
     }
