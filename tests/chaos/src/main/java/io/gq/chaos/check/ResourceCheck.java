@@ -24,9 +24,10 @@ public final class ResourceCheck {
         /** Anonymous resident memory outside the heap. */
         NATIVE_MB(16),
         THREADS(8),
-        /** Includes sockets. */
+        /** Includes sockets, but not the segments that are counted as stored. */
         OPEN_FILES(16),
-        STORED_FILES(32);
+        /** Segments are deleted in bursts, after a checkpoint. */
+        STORED_FILES(256);
 
         /** How much it varies with the work in flight. */
         private final int slack;

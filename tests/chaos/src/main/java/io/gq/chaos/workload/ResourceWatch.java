@@ -38,7 +38,10 @@ public final class ResourceWatch implements Workload {
     private final Queue<Sample> samples = new ConcurrentLinkedQueue<>();
     private final Workers workers = new Workers();
 
-    /** Selects the launcher's collector and priorities, and makes the entire heap resident, so that the rest of the resident memory is native. */
+    /**
+     * Selects the launcher's collector and priorities, and makes the entire heap resident, so that the rest of the resident memory is
+     * native. The caches are small enough to fill during the warm-up; at their default sizes, they would grow for days under this load.
+     */
     public static void configure(BrokerProcess broker) {
         Stream.of(
                         "-Xms" + HEAP_MB + "m",
@@ -49,6 +52,11 @@ public final class ResourceWatch implements Workload {
                         "-XX:ThreadPriorityPolicy=1",
                         "-XX:G1HeapRegionSize=4m")
                 .forEach(broker::jvmOption);
+        broker.set("storage.table_memory_bytes", "4MB");
+        broker.set("storage.write_cache_bytes", "1MB");
+        broker.set("tiering.cache_bytes", "32MB");
+        broker.set("raft.snapshot_entries", "500");
+        broker.set("raft.log_entries_kept", "500");
     }
 
     public ResourceWatch(ClusterFixture cluster, Duration run) {
@@ -74,7 +82,9 @@ public final class ResourceWatch implements Workload {
             if (status.contains("(stopped)")) {
                 return;
             }
-            values.put(Resource.OPEN_FILES, descriptors.count());
+            values.put(
+                    Resource.OPEN_FILES,
+                    descriptors.filter(ResourceWatch::isNoSegment).count());
             values.put(Resource.THREADS, number(status, "Threads:\\s+(\\d+)"));
             values.put(Resource.NATIVE_MB, (number(status, "RssAnon:\\s+(\\d+)") >> 10) - HEAP_MB);
             values.put(Resource.STORED_FILES, (long)
@@ -91,6 +101,15 @@ public final class ResourceWatch implements Workload {
             // A fault has interrupted the sample. The check is inconclusive if too few remain.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A segment's files are open for as long as they are stored. The link to a deleted file has a further suffix. */
+    private static boolean isNoSegment(Path descriptor) {
+        try {
+            return !Files.readSymbolicLink(descriptor).toString().matches(".*/partitions/.*\\.(log|index)");
+        } catch (IOException e) {
+            return false; // it was closed meanwhile
         }
     }
 

@@ -20,10 +20,10 @@ class ResourceCheckTest {
     @ParameterizedTest
     @EnumSource
     void shouldRejectSteadyGrowth(Resource resource) {
-        ResourceCheck check = new ResourceCheck(series(resource, 48, index -> 100 + 3L * index));
+        ResourceCheck check = new ResourceCheck(series(resource, 48, index -> 100 + 20L * index));
 
         assertThat(check.run(1).counts()).isEqualTo(Map.of(FindingKind.RESOURCE_GROWTH, 1L));
-        assertThat(check.summary()).contains(resource.label() + " [118, 154, 190, 226]");
+        assertThat(check.summary()).contains(resource.label() + " [220, 460, 700, 940]");
     }
 
     @Test
