@@ -15,9 +15,16 @@ public final class CliHarness {
     private final FakeCluster cluster;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private boolean interactive;
 
     public CliHarness(FakeCluster cluster) {
         this.cluster = cluster;
+    }
+
+    /** Makes standard error a terminal. */
+    public CliHarness onTerminal() {
+        interactive = true;
+        return this;
     }
 
     public int gq(String... args) {
@@ -60,7 +67,7 @@ public final class CliHarness {
                 new ByteArrayInputStream(in),
                 out,
                 new PrintStream(err, true, StandardCharsets.UTF_8),
-                false,
+                interactive,
                 answering);
     }
 

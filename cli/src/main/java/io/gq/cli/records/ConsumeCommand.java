@@ -333,7 +333,10 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
             }
             out.flush();
             if (records.isEmpty() && written == 0 && !idle && !exitAtEnd && terminal.interactive()) {
-                terminal.say("waiting for new records; use --from-beginning to include existing ones");
+                terminal.say(
+                        startsAtEnd()
+                                ? "waiting for new records; use --from-beginning to include existing ones"
+                                : "waiting for records");
                 idle = true;
             }
         }
@@ -366,6 +369,10 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
             return Start.atTime(Values.time("--from-time", fromTime));
         }
         return offset == null || offset.equals("start") || offset.equals("end") ? Start.asConsumer() : Start.at(offset);
+    }
+
+    private boolean startsAtEnd() {
+        return !fromBeginning && fromTime == null && (offset == null || offset.equals("end"));
     }
 
     private boolean fromStart() {
