@@ -70,6 +70,7 @@ public final class DrillReport {
                     within(trial.firstValue(), trial.endValue()));
         }
         row(out, "all", "", trials, verdict());
+        out.println("The last row also counts the records that were written outside the trials.");
         out.printf(
                 Locale.ROOT,
                 "refused=%d unknown=%d (neither counts as lost)%n",
