@@ -144,6 +144,14 @@ case $main in
       heap=512m..1g
       if [ "${memory:-2048}" -lt 2048 ]; then heap=$((memory / 2))m; fi # the other half is for buffers, tables and the JVM itself
     fi
+    for size in "${heap%%..*}" "${heap##*..}"; do
+      case ${size%[kKmMgGtT]} in
+        '' | *[!0-9]*)
+          echo "${0##*/}: GQ_HEAP: '$heap' (expected: a size such as 2g, or a range such as 512m..2g)" >&2
+          exit 2
+          ;;
+      esac
+    done
     # ThreadPriorityPolicy: beacons, elections and the quick compiler run before other work.
     # G1HeapRegionSize: G1 starts a collection for arrays of half a region or more, and a fetch reads 1 MB per partition.
     collector="-XX:+UseG1GC -XX:G1HeapRegionSize=4m"

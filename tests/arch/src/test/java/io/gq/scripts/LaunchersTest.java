@@ -76,6 +76,18 @@ class LaunchersTest {
     }
 
     @Test
+    void shouldNameTheVariableOfAnInvalidHeapSize() throws Exception {
+        Installation gq = Installation.at(dir.resolve("gq"));
+
+        for (String heap : List.of("2gb", "1g..", "1.5g", "g", "1g-2g")) {
+            assertThat(gq.run(Map.of("GQ_HEAP", heap), "bin/gq-broker"))
+                    .contains("gq-broker: GQ_HEAP: '" + heap
+                            + "' (expected: a size such as 2g, or a range such as 512m..2g)");
+        }
+        assertThat(gq.run(Map.of("GQ_HEAP", "1073741824..2G"), "bin/gq-broker")).contains("-Xms1073741824", "-Xmx2G");
+    }
+
+    @Test
     void shouldWriteNothingOutsideItselfAndTheClusterWhenStarted() throws Exception {
         Path neighbour = Files.writeString(dir.resolve("my"), "precious notes");
         Installation gq = Installation.at(dir.resolve("my gq"));
