@@ -165,8 +165,9 @@ public final class ExtentCache implements Closeable {
             try {
                 heap.add(stored);
             } catch (IOException e) {
+                // The evicted chunks are loaded again when they are needed, so a full disk stops no reader.
                 objects.metrics().failed(TierMetrics.Operation.READ);
-                throw cacheFailed(e);
+                LOG.warn("cannot write the cache of tiered records cause=\"{}\"", e.getMessage());
             }
             return stored;
         });

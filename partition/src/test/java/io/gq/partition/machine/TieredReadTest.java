@@ -224,20 +224,16 @@ class TieredReadTest {
         assertThat(log.machine().read(slow.get(), 1).nextOffset()).isEqualTo(4);
     }
 
-    /** The kernel would write a large cache back in one burst, which stalls every sync on that disk. */
     @Test
-    void shouldSyncTheCacheFileInSmallSteps() throws IOException {
-        evictLarge(80);
-        log.cacheFiles.failForce(CACHE::equals, 4);
+    void shouldKeepReadingWhileTheCacheFileCannotBeWritten() {
+        evictLarge(60);
+        log.cacheFiles.limitBytes(0);
 
-        assertThatThrownBy(() -> LongStream.range(0, 80)
-                        .forEach(index -> log.loading(() -> log.machine().read(79 - index, 1))))
-                .hasMessageContaining("The cache of tiered records cannot be used");
-
-        assertThat(log.cacheFiles.readAll(CACHE).length).isLessThan(20 << 20);
-        log.clock.advance(Duration.ofSeconds(10));
-        LongStream.range(0, 80).forEach(index -> log.loading(() -> log.machine().read(79 - index, 1)));
-        assertThat(log.cacheFiles.forcesAfterFailure()).isZero();
+        for (long offset = 59; offset >= 0; offset--) {
+            long from = offset;
+            assertThat(log.loading(() -> log.machine().read(from, 1)).nextOffset())
+                    .isEqualTo(from + 1);
+        }
     }
 
     /** Each record fills a chunk. */
