@@ -1,6 +1,7 @@
 package io.gq.partition.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
@@ -53,6 +54,25 @@ class TieredQueueTest {
 
         assertThat(DirectQueue.offsets(direct.lease("worker", 100)))
                 .isEqualTo(DirectQueue.offsets(new OffsetRange(60, 100)));
+    }
+
+    @Test
+    void shouldKeepTheAgeOfAQueueThatWaitsForTheStore() {
+        replay(DirectQueue.POLICY, () -> direct.append(300, 2));
+        for (int check = 0; check < 3; check++, log.runLoads()) {
+            direct.queue.refreshOldest();
+        }
+        log.failStore(true);
+
+        assertThatThrownBy(() -> {
+                    for (int round = 0; round < 50; round++, log.runLoads()) {
+                        direct.acknowledge(direct.lease("worker", 100));
+                    }
+                })
+                .hasMessageContaining("the store is down");
+        direct.queue.refreshOldest();
+
+        assertThat(direct.queue.depth().oldest()).isPositive();
     }
 
     @ParameterizedTest

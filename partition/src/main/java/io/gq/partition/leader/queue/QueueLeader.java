@@ -24,6 +24,7 @@ import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.queue.QueueView;
 import io.gq.partition.tier.NotLocalException;
+import io.gq.partition.tier.RemoteReadException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -461,8 +462,8 @@ public final class QueueLeader {
                         ? null
                         : new Oldest(offset, batch.delayed() ? batch.baseTimestamp() : batch.maxTimestamp());
             }
-        } catch (NotLocalException e) {
-            // The previous age stands until the next check.
+        } catch (RemoteReadException e) {
+            // The previous record's age stands in, so that a queue that waits for the store does not look current.
         } catch (BrokerException e) {
             oldest = null; // trimmed or closed meanwhile
         }
