@@ -12,7 +12,7 @@ public enum ErrorCode {
     LEADER_NOT_AVAILABLE(1001, Kind.RETRIABLE, "a leader election is in progress; try again"),
     NO_QUORUM(1002, Kind.RETRIABLE, "restart or reconnect the missing replicas"),
     REPLICA_BEHIND(1003, Kind.RETRIABLE, "read from another replica, or wait for this one to catch up"),
-    NOT_READY(1004, Kind.RETRIABLE, "the broker or replica is still starting; try again"),
+    NOT_READY(1004, Kind.RETRIABLE, "the broker or replica is starting, or waits for another service; try again"),
     BROKER_UNAVAILABLE(1005, Kind.RETRIABLE, "check that the broker is running and the address is correct"),
     THROTTLED(1006, Kind.RETRIABLE, "back off for the time given in the response, then retry"),
     TIMEOUT(

@@ -55,6 +55,11 @@ final class ObjectsText {
                     .append(uncatalogued)
                     .append(" (they are being uploaded, or their leader will delete them).\n");
         }
+        if (verified.stream()
+                .map(PartitionVerification::objects)
+                .anyMatch(objects -> objects != null && !objects.read())) {
+            notes.append("The contents of the objects were not checked; add --read-objects for that.\n");
+        }
         return any ? table.text() + "\n" + notes : "";
     }
 

@@ -70,7 +70,7 @@ public final class Queues {
                 QueueMessages.request(queue).setFromStart(fromStart).build();
         QueueInfo created = calls.create(request, timeout).getQueue();
         // A 0.2.0 broker responds before the partitions have opened the queue.
-        var unused = depths(queue.name(), created.getPartitions());
+        var unused = depths(created);
         return QueueMessages.description(created);
     }
 
@@ -220,18 +220,23 @@ public final class Queues {
 
     /** Returns a queue's record counts for each partition. */
     public SortedMap<Integer, QueueDepth> partitionDepths(String name) {
-        return depths(name, calls.find(name, timeout).getPartitions());
+        return depths(calls.find(name, timeout));
     }
 
     private LeaderCalls leaders(QueueDescription queue) {
         return new LeaderCalls(runtime, queue.topic(), timeout);
     }
 
-    private SortedMap<Integer, QueueDepth> depths(String name, int partitions) {
+    private SortedMap<Integer, QueueDepth> depths(QueueInfo queue) {
+        String name = queue.getName();
+        String unresolved = queue.hasFromTimeMs() || queue.hasToTimeMs()
+                ? " and have resolved its time range; run gq-admin describe-topic " + queue.getTopic()
+                : "";
         return runtime.retry(timeout, anyFailure -> true, () -> {
             SortedMap<Integer, QueueDepth> depths = new TreeMap<>();
             GqException failure = new GqException(
-                    ErrorCode.LEADER_NOT_AVAILABLE, "queue " + name + ": not all of its partitions have a leader");
+                    ErrorCode.LEADER_NOT_AVAILABLE,
+                    "queue " + name + ": not all of its partitions have a leader" + unresolved);
             for (CompletableFuture<QueueDepthResponse> response : requestDepths(name)) {
                 try {
                     Futures.join(response, "depth of queue " + name)
@@ -241,7 +246,7 @@ public final class Queues {
                     failure = e;
                 }
             }
-            if (depths.size() >= partitions) {
+            if (depths.size() >= queue.getPartitions()) {
                 return depths;
             }
             throw failure;

@@ -185,6 +185,14 @@ class TieredStorageTest {
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains(missing + " is missing");
         assertThat(cluster.admin.run("doctor").out()).contains(missing + " is missing");
+        cluster.admin.run("create-queue", "holed-replay", "--topic", "holed", "--from-beginning");
+        try (QueueConsumer worker = cluster.client.queueConsumer("holed-replay").build()) {
+            await().pollInSameThread().atMost(PATIENCE).untilAsserted(() -> {
+                assertThat(worker.poll(Duration.ofMillis(100), 1)).isEmpty();
+                assertThat(cluster.admin.run("describe-queue", "holed-replay").out())
+                        .contains(missing + " is missing");
+            });
+        }
         Files.move(aside, missing);
         await().atMost(PATIENCE)
                 .ignoreException(GqException.class)

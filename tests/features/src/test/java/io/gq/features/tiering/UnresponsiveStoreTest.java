@@ -35,6 +35,12 @@ class UnresponsiveStoreTest {
             assertThat(cluster.admin.run("verify", "events", "--timeout", "10s").out())
                     .contains("while waiting for the object store")
                     .doesNotContain("UNREACHABLE");
+            cluster.admin.run(
+                    "create-queue", "replay", "--topic", "events", "--from-time", "2020-01-01", "--timeout", "3s");
+            assertThat(cluster.admin
+                            .run("describe-queue", "replay", "--timeout", "3s")
+                            .err())
+                    .contains("time range", "describe-topic events");
         }
     }
 }
