@@ -131,7 +131,7 @@ public final class HalfMessageProducer implements AutoCloseable {
                     .setCheckIntervalMs(policy.intervalMs())
                     .setChecksMax(policy.checksMax())
                     .build();
-            long offset = timed.prepare(request);
+            long offset = store(timed, request);
             HalfMessage message = HalfMessage.of(UndecidedHalfMessage.newBuilder()
                     .setMessage(request.getMessage())
                     .setBatch(request.getBatch())
@@ -143,6 +143,22 @@ public final class HalfMessageProducer implements AutoCloseable {
         } catch (RuntimeException e) {
             batch.failed(e);
             throw e;
+        }
+    }
+
+    /** A check can roll back the copy of an attempt whose response was lost, and the broker then rejects the retry. */
+    private static long store(HalfMessageCalls calls, PrepareHalfMessageRequest request) {
+        try {
+            return calls.prepare(request);
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.HALF_MESSAGE_DECIDED) {
+                throw e;
+            }
+            // That code would tell the caller of send that its transaction has run.
+            throw new GqException(
+                    ErrorCode.TIMEOUT,
+                    "The half message was decided before its prepare was acknowledged: " + e.getMessage(),
+                    e);
         }
     }
 

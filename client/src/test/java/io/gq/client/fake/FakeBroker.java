@@ -96,6 +96,7 @@ public final class FakeBroker {
                     .addService(admin)
                     .addService(schedules)
                     .addService(groups)
+                    .addService(new FakeHalfMessageService())
                     .addService(new FakeQueueService(cluster, admin))
                     .build()
                     .start();
