@@ -31,6 +31,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class BackupWorkload implements Workload {
 
     private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final int FAILURES_SHOWN = 10;
 
     private record Point(long number, long startNs) {}
 
@@ -99,6 +100,7 @@ public final class BackupWorkload implements Workload {
         CheckResult result = taken.build().and(workers.doubts());
         List<String> summary =
                 new ArrayList<>(List.of("backups: " + points.size() + " taken, " + failures.size() + " failed"));
+        failures.stream().distinct().limit(FAILURES_SHOWN).forEach(summary::add);
         for (Point point : pointsToRestore()) {
             result = result.and(target.restore(location, point.number(), client -> {
                 List<Row> restored = read(client, all);
