@@ -230,7 +230,8 @@ public final class Queues {
     private SortedMap<Integer, QueueDepth> depths(QueueInfo queue) {
         String name = queue.getName();
         String unresolved = queue.hasFromTimeMs() || queue.hasToTimeMs()
-                ? " and have resolved its time range; run gq-admin describe-topic " + queue.getTopic()
+                ? " and have resolved its time range; run gq-admin describe-topic "
+                        + queue.getTopic().getName()
                 : "";
         return runtime.retry(timeout, anyFailure -> true, () -> {
             SortedMap<Integer, QueueDepth> depths = new TreeMap<>();
