@@ -145,9 +145,11 @@ final class Matrix {
             Path file = dir.resolve(cell.name() + ".json");
             if (!Files.exists(file)) {
                 out.println("== cell " + cell.name());
-                ChaosReport report = print(runner.run(plans.apply(cell)));
+                ChaosPlan plan = plans.apply(cell);
+                ChaosReport report = print(runner.run(plan));
                 if (report.verdict() == Verdict.INCONCLUSIVE && !report.unavailable()) {
                     out.println("== cell " + cell.name() + ": inconclusive, running it again");
+                    WorkDirectory.setAside(plan.dir());
                     report = print(runner.run(plans.apply(cell)));
                 }
                 store(file, report.json(cell.name()));

@@ -34,6 +34,21 @@ final class WorkDirectory {
         }
     }
 
+    /** Renames the directory of an inconclusive run, which the next run would empty. */
+    static void setAside(Path dir) {
+        if (!Files.exists(dir.resolve(MARK))) {
+            return;
+        }
+        Path target = dir.resolveSibling(dir.getFileName() + "-inconclusive");
+        empty(target);
+        DataFiles.deleteTree(target);
+        try {
+            Files.move(dir, target);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private static boolean isEmpty(Path dir) throws IOException {
         try (Stream<Path> files = Files.list(dir)) {
             return files.findAny().isEmpty();

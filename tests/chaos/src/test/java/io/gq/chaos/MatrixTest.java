@@ -60,6 +60,21 @@ class MatrixTest {
     }
 
     @Test
+    void shouldKeepTheFilesOfAnInconclusiveAttempt(@TempDir Path dir) throws Exception {
+        Iterator<Result> results = List.of(Result.NOT_RUN, Result.INJECTED).iterator();
+
+        matrix(CELLS.subList(0, 1), dir).run(cell -> plan(cell, dir), plan -> {
+            Result result = results.next();
+            WorkDirectory.empty(plan.dir());
+            assertThat(plan.dir().resolve(result.name()).toFile().mkdir()).isTrue();
+            return run(plan, result);
+        });
+
+        assertThat(dir.resolve("first-inconclusive/NOT_RUN")).exists();
+        assertThat(dir.resolve("first/INJECTED")).exists();
+    }
+
+    @Test
     void shouldBeInconclusiveIfNoCellCanRun(@TempDir Path dir) throws Exception {
         assertThat(matrix(CELLS.subList(1, 2), dir).run(cell -> plan(cell, dir), this::run))
                 .isEqualTo(3);
@@ -116,7 +131,7 @@ class MatrixTest {
                 cell.options(),
                 Schedule.repeated(1, time, cell.kinds()),
                 time,
-                dir,
+                dir.resolve(cell.name()),
                 1,
                 1,
                 0,
