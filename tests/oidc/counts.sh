@@ -39,6 +39,9 @@ surplus() {
   echo "$(duplicates "$1") $(missing "$1") $rebalances $attempts $(count "$1" failed)"
 }
 
+# evidence <client>: its last retries, errors and log lines, because CI keeps no files.
+evidence() { { grep -E '^(retried|failed) ' "$1.out" | tail -n 3 || true; tail -n 3 "$1.log"; } | paste -sd '|'; }
+
 # check_counts <expiries>: prints the table, and fails unless the controls alone have surplus counts.
 check_counts() {
   local format='%-16s %6s %7s %11s %8s %11s %15s %7s\n' name counts expected problems=()
@@ -53,7 +56,7 @@ check_counts() {
       jobs-control) expected='^1 0 - 1 0$' ;;
       *) expected='^[-0 ]+$' ;;
     esac
-    [[ $counts =~ $expected ]] || problems+=("$name has unexpected counts")
+    [[ $counts =~ $expected ]] || problems+=("$name has unexpected counts ($(evidence "$name"))")
     [ "$(tokens "$name")" -gt "$1" ] || problems+=("$name obtained too few tokens for $1 expiries")
     (($(tokens "$name" key-1) && $(tokens "$name" key-2))) || problems+=("$name did not use both signing keys")
   done
