@@ -1,5 +1,6 @@
 package io.gq.broker.queues;
 
+import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.LeaseRequest;
@@ -78,7 +79,7 @@ final class LeaseCall {
         if (wakeUps.get() == 0) {
             response.complete(Lease.EMPTY);
         } else {
-            onDone(scheduler.after(GRACE, () -> response.complete(Lease.EMPTY))::cancel);
+            onDone(scheduler.after(GRACE, this::endInDoubt)::cancel);
         }
     }
 
@@ -136,12 +137,24 @@ final class LeaseCall {
         Candidate partition = remaining.next();
         lastTried = partition.leader();
         CompletableFuture<?> unused = partition.leader().lease(request).whenComplete((leased, failure) -> {
-            if (leased == null || leased.isEmpty()) { // another worker was faster, or the leader changed
+            if (failure != null && ErrorMapping.toBrokerException(failure).code() == ErrorCode.OUTCOME_UNKNOWN) {
+                endInDoubt();
+            } else if (leased == null || leased.isEmpty()) { // another worker was faster, or the leader changed
                 tryNext(remaining, seen);
             } else {
                 respond(partition, leased);
             }
         });
+    }
+
+    /** A lease may yet commit, even under the next leader. A caller that has numbered its request can have it released there. */
+    private void endInDoubt() {
+        if (request.call() == 0) {
+            response.complete(Lease.EMPTY);
+        } else {
+            response.completeExceptionally(new BrokerException(
+                    ErrorCode.OUTCOME_UNKNOWN, "A lease may or may not have been committed; send a new request."));
+        }
     }
 
     private void respond(Candidate partition, List<Leased> leased) {
@@ -155,6 +168,7 @@ final class LeaseCall {
     /** Lets a partition lease records as it appends them while no round is running. The reservation counts as a round. */
     private final class IdleCredit implements Credit {
         private final Candidate partition;
+        private volatile boolean drafted;
 
         IdleCredit(Candidate partition) {
             this.partition = partition;
@@ -170,8 +184,15 @@ final class LeaseCall {
         }
 
         @Override
+        public void drafted(long records) {
+            drafted = records > 0;
+        }
+
+        @Override
         public void completed(List<Leased> leased, @Nullable Throwable failure) {
-            if (leased.isEmpty()) {
+            if (failure != null && drafted) {
+                endInDoubt();
+            } else if (leased.isEmpty()) {
                 tryNext(Collections.emptyIterator(), 1);
             } else {
                 respond(new Candidate(partition.leader(), partition.leader().leaseDuration()), leased);

@@ -63,6 +63,7 @@ public final class LocalPartition implements ReplicatedGroup {
     private long index;
     private boolean leading = true;
     private boolean holding;
+    private boolean responding = true;
 
     public LocalPartition(ManualClock clock, Features features) {
         this.clock = clock;
@@ -132,6 +133,13 @@ public final class LocalPartition implements ReplicatedGroup {
         }
     }
 
+    /** Commits the held entries, but reports their outcome as unknown, as after a change of leader. */
+    public void commitWithoutResponse() {
+        responding = false;
+        commit();
+        responding = true;
+    }
+
     void stepDown() {
         leading = false;
         machine.follow();
@@ -157,7 +165,14 @@ public final class LocalPartition implements ReplicatedGroup {
                     .join();
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        uncommitted.add(() -> outcome.complete(machine.apply(entry)));
+        uncommitted.add(() -> {
+            Outcome applied = machine.apply(entry);
+            if (responding) {
+                outcome.complete(applied);
+            } else {
+                outcome.completeExceptionally(new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "The leader changed."));
+            }
+        });
         if (!holding) {
             commit();
         }

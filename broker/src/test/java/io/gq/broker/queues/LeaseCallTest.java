@@ -78,6 +78,34 @@ class LeaseCallTest {
         assertThat(records(call(0))).extracting(Leased::attempts).containsExactly(0);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReportALeaseWhoseOutcomeIsUnknown(boolean inTheAppend) {
+        if (!inTheAppend) {
+            append(first, "0");
+        }
+        first.holdCommits();
+        CompletableFuture<Lease> call = call(0, 77);
+        if (inTheAppend) {
+            var unused = first.startAppend(List.of("task"));
+        }
+
+        first.commitWithoutResponse();
+
+        assertThatThrownBy(() -> records(call)).hasMessageContaining("may or may not have been committed");
+    }
+
+    @Test
+    void shouldReportALeaseThatOutlastsANumberedCall() {
+        append(first, "0");
+        first.holdCommits();
+        CompletableFuture<Lease> call = call(0, 77);
+
+        scheduler.advance(WAIT.plus(LeaseCall.GRACE));
+
+        assertThatThrownBy(() -> records(call)).hasMessageContaining("may or may not have been committed");
+    }
+
     @Test
     void shouldServeTheHighestPriorityFirstAndOtherwiseTakeTurns() {
         append(first, "1", "1");
@@ -106,7 +134,11 @@ class LeaseCallTest {
     }
 
     private CompletableFuture<Lease> call(int turn) {
-        LeaseRequest request = new LeaseRequest("worker-" + turn, 0, 1, 1 << 20, Set.of(), Set.of(), false);
+        return call(turn, 0);
+    }
+
+    private CompletableFuture<Lease> call(int turn, long number) {
+        LeaseRequest request = new LeaseRequest("worker-" + turn, number, 1, 1 << 20, Set.of(), Set.of(), false);
         return new LeaseCall(
                         request,
                         () -> leaders.stream()

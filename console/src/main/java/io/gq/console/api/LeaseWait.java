@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,8 @@ final class LeaseWait {
     private volatile boolean responded;
     private volatile @Nullable Throwable outage;
 
+    private record Leader(NodeId node, List<Integer> partitions) {}
+
     LeaseWait(Cluster cluster, Leases leases, Principal principal, QueueService.Queue queue, Leases.Poll wanted) {
         this.cluster = cluster;
         this.leases = leases;
@@ -63,7 +66,7 @@ final class LeaseWait {
         });
         Async.onDone(
                 result, (items, failure) -> calls.forEach((leader, call) -> leases.endPoll(leader, principal, call)));
-        Iterator<NodeId> leaders = leaders().iterator();
+        Iterator<Leader> leaders = leaders().iterator();
         guard(Async.repeat(() -> leaders.hasNext() && !result.isDone()
                         ? poll(leaders.next(), 0).thenApply(empty -> true)
                         : completedFuture(false))
@@ -79,7 +82,7 @@ final class LeaseWait {
     }
 
     /** Starts at a random partition, so that each leader is asked first in proportion to its share. */
-    private List<NodeId> leaders() {
+    private List<Leader> leaders() {
         List<TopicDescription.Partition> partitions =
                 new ArrayList<>(cluster.topic(principal, queue.topic()).partitions());
         Collections.rotate(partitions, cluster.backend().random().nextInt(partitions.size()));
@@ -88,11 +91,15 @@ final class LeaseWait {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .ifPresent(error -> outage = error);
-        return partitions.stream()
-                .map(TopicDescription.Partition::leader)
-                .filter(Objects::nonNull)
-                .distinct()
-                .toList();
+        Map<NodeId, Leader> leaders = new LinkedHashMap<>();
+        for (TopicDescription.Partition partition : partitions) {
+            if (partition.leader() != null) {
+                leaders.computeIfAbsent(partition.leader(), node -> new Leader(node, new ArrayList<>()))
+                        .partitions()
+                        .add(partition.partition());
+            }
+        }
+        return List.copyOf(leaders.values());
     }
 
     private void review() {
@@ -100,7 +107,7 @@ final class LeaseWait {
             return;
         }
         if (!deadline.passed()) {
-            for (NodeId leader : leaders()) {
+            for (Leader leader : leaders()) {
                 guard(poll(leader, deadline.remainingMs()).thenAccept(empty -> {
                     if (empty) {
                         review();
@@ -115,13 +122,13 @@ final class LeaseWait {
     }
 
     /** Polls a leader unless it is being polled already. Returns whether it responded without items. */
-    private CompletableFuture<Boolean> poll(NodeId leader, long waitMs) {
+    private CompletableFuture<Boolean> poll(Leader leader, long waitMs) {
         long call = cluster.backend().random().nextLong(1, Long.MAX_VALUE);
-        if (result.isDone() || calls.putIfAbsent(leader, call) != null) {
+        if (result.isDone() || calls.putIfAbsent(leader.node(), call) != null) {
             return completedFuture(false);
         }
         return leases.poll(
-                        leader,
+                        leader.node(),
                         principal,
                         new Leases.Poll(
                                 queue.name(),
@@ -132,17 +139,21 @@ final class LeaseWait {
                                 wanted.tags(),
                                 wanted.types()))
                 .handle((items, failure) -> {
-                    calls.remove(leader);
+                    calls.remove(leader.node());
                     if (failure != null) {
                         // A leader that has not been upgraded must not block the others.
                         if (!Failures.isOutage(failure)) {
                             Failures.tolerate(failure, ErrorCode.UNSUPPORTED_VERSION);
                         }
+                        if (Failures.cause(failure).code() == ErrorCode.OUTCOME_UNKNOWN) {
+                            leases.disclaim(principal, queue, leader.partitions(), call);
+                            responded = true; // for the worker, the outcome is known: it holds no lease
+                        }
                         outage = failure;
                         return false;
                     }
                     responded = true;
-                    if (!items.isEmpty() && !deliver(leader, items)) {
+                    if (!items.isEmpty() && !deliver(leader.node(), items)) {
                         leases.release(principal, queue, items);
                     }
                     return items.isEmpty();

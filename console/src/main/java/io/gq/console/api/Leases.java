@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Call;
 import io.gq.console.cluster.Cluster;
+import io.gq.console.cluster.Deadline;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Problem;
 import io.gq.core.BrokerException;
@@ -19,7 +20,9 @@ import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,6 +38,7 @@ final class Leases {
 
     private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
     private static final int BATCH_BYTES = 1 << 20;
+    private static final Duration DISCLAIM_PAUSE = Duration.ofMillis(200);
 
     /** @param call a random number that identifies the poll */
     record Poll(String queue, long call, String worker, int max, long waitMs, Set<String> tags, Set<String> types) {}
@@ -157,6 +161,28 @@ final class Leases {
                 items,
                 item -> settle(
                         principal, queue, new Report(LeaseId.parse(item.lease()), Settlement.Kind.RELEASE, 0, ""))));
+    }
+
+    /**
+     * Releases whatever a poll with an unknown outcome was granted. The partitions take turns, because the failure of a leader ends the polls
+     * of all its workers at once.
+     */
+    void disclaim(Principal principal, QueueService.Queue queue, List<Integer> partitions, long call) {
+        Deque<Integer> remaining = new ArrayDeque<>(partitions);
+        Deadline deadline = cluster.deadline(Cluster.COMMIT_TIMEOUT);
+        logFailure(Async.repeat(() -> {
+            if (remaining.isEmpty() || deadline.passed()) {
+                return completedFuture(false);
+            }
+            int partition = remaining.remove();
+            var report =
+                    new Report(new LeaseId(LeaseId.hash(queue), partition, 0, call), Settlement.Kind.UNRECEIVED, 0, "");
+            return settle(principal, queue, report).thenApply(done -> true).exceptionallyCompose(failure -> {
+                Failures.tolerateOutage(failure);
+                remaining.add(partition);
+                return cluster.delay(DISCLAIM_PAUSE).thenApply(later -> true);
+            });
+        }));
     }
 
     private CompletableFuture<List<Item>> localPoll(Principal principal, Poll request) {

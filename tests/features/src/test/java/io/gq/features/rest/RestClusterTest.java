@@ -170,6 +170,26 @@ class RestClusterTest {
     }
 
     @Test
+    void shouldReleaseALeaseThatCommitsAfterItsLeaderHasSteppedDown(ClusterFixture cluster) {
+        api.send(201, "PUT", "/queues/logs", "{'partitions':1,'settings':{'lease_ms':600000}}");
+        api.send(200, "PUT", "/topics/logs/partitions/0/replicas", "{'replicas':[3,2]}");
+        api.awaitValue("/moves", "/total", 0);
+        Api.eventually(() -> api.post(204, "/topics/logs/partitions/0/leader", "{'broker':3}"));
+        api.awaitValue("/partitions?topic=logs", "/items/0/leader", 3);
+        api.post(201, RECORDS, "{'value':'kept'}");
+
+        cluster.node(2).pause();
+        var poll = api.start("POST", "/queues/logs/leases", "{'worker':'w','wait_ms':50000}");
+        try {
+            api.awaitValue("/partitions?topic=logs&state=leaderless", "/total", 1);
+        } finally {
+            cluster.node(2).resume();
+        }
+
+        assertThat(Api.parse(poll.join().body()).findValuesAsText("attempt")).containsExactly("1");
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void shouldFollowAFailoverAndExplainALostQuorum(ClusterFixture cluster) {
         api.send(201, "PUT", "/queues/logs", "{'partitions':3,'settings':{'lease_ms':600000}}");
