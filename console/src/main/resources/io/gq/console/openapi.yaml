@@ -2275,7 +2275,7 @@ components:
         headers: {type: array, items: {$ref: "#/components/schemas/Header"}}
     RecordPage:
       type: object
-      required: [items, tail, scanned_records, scanned_bytes, remaining, undecodable_batches, waiting, unavailable_partitions]
+      required: [items, tail, scanned_records, scanned_bytes, remaining, undecodable_batches, waiting, unavailable_partitions, read_errors]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/Record"}}
         next: {type: string, description: Pass it as after. Absent once every available partition was searched to its end.}
@@ -2295,6 +2295,15 @@ components:
               records: {type: integer, format: int64, description: "Offsets from the transaction's first record on, including later markers."}
               transaction: {type: string, description: "The transactional id, if the caller may describe it."}
         unavailable_partitions: {type: array, items: {type: integer}}
+        read_errors:
+          type: array
+          description: The causes for the unavailable partitions whose read failed, such as a missing object of a tiered topic.
+          items:
+            type: object
+            required: [partition, error]
+            properties:
+              partition: {type: integer}
+              error: {$ref: "#/components/schemas/Problem"}
     NewHeader:
       type: object
       required: [name]

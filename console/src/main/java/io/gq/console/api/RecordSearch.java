@@ -6,6 +6,7 @@ import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.cluster.Deadline;
 import io.gq.console.http.Failures;
+import io.gq.console.http.Problem;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordFilter;
 import io.gq.core.service.Principal;
@@ -48,7 +49,11 @@ final class RecordSearch {
             long remaining,
             long undecodableBatches,
             List<Waiting> waiting,
-            List<Integer> unavailablePartitions) {}
+            List<Integer> unavailablePartitions,
+            List<ReadError> readErrors) {}
+
+    /** Why a partition that had been located could not be read. */
+    record ReadError(int partition, Problem error) {}
 
     /** The offsets of a partition from its oldest open transaction on, which a search does not read. */
     record Waiting(int partition, long records, @Nullable String transaction) {}
@@ -153,6 +158,9 @@ final class RecordSearch {
                 readers.stream()
                         .filter(reader -> reader.selected() && reader.log == null)
                         .map(reader -> reader.partition)
+                        .toList(),
+                readers.stream()
+                        .flatMap(reader -> Stream.ofNullable(reader.error))
                         .toList());
     }
 
@@ -162,6 +170,7 @@ final class RecordSearch {
         /** Null if the partition is unavailable. */
         private Logs.@Nullable Log log;
 
+        private @Nullable ReadError error;
         private long start;
         private long position;
         /** The log can only be read forward, so a backward step reads this many offsets. It adapts to the records' size. */
@@ -238,6 +247,7 @@ final class RecordSearch {
             return call.exceptionally(failure -> {
                 Failures.tolerateOutage(failure);
                 log = null;
+                error = new ReadError(partition, Problem.of(failure));
                 return null;
             });
         }

@@ -49,6 +49,11 @@ class RestTieringTest {
             String reading = verification(api, "{'topics':['cold'],'read_objects':true}");
             api.awaitValue(reading, "/error/name", "VERIFICATION_FAILED");
             assertThat(api.get(reading).at("/findings/0").asText()).contains(object + " is corrupt");
+
+            JsonNode page = api.get("/topics/cold/records?order=oldest");
+            assertThat(page.get("items")).isEmpty();
+            assertThat(page.get("unavailable_partitions")).hasSize(1);
+            assertThat(page.at("/read_errors/0/error/detail").asText()).contains(object.toString());
         }
     }
 
