@@ -58,7 +58,7 @@ function omissions(page) {
         '.',
       ]),
     ),
-    page?.read_errors.map(({ partition, error }) =>
+    page?.read_errors?.map(({ partition, error }) =>
       notice('warn', `Partition ${partition} cannot be read.`, html`<p>${error.detail}</p>`),
     ),
     undecodable > 0 && notice('warn', `This page skips batches that cannot be decoded: ${count(undecodable)}.`),
