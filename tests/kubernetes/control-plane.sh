@@ -45,7 +45,9 @@ start_control_plane() {
   background controllers kube-controller-manager --kubeconfig "$KUBECONFIG" --secure-port 0 --leader-elect=false \
     --controllers '*,-node-lifecycle-controller' --root-ca-file "$keys/ca.crt" --kube-api-qps 200 --kube-api-burst 200 \
     --pvclaimbinder-sync-period 1s
-  background scheduler kube-scheduler --kubeconfig "$KUBECONFIG" --secure-port 0 --leader-elect=false
+  # The scheduler can miss that a claim was bound, and by default looks at its pod again only after five minutes.
+  background scheduler kube-scheduler --kubeconfig "$KUBECONFIG" --secure-port 0 --leader-elect=false \
+    --pod-max-in-unschedulable-pods-duration 5s
   { nodes; custom_resources; } | kubectl create -f - > /dev/null
   OFFSET=$OFFSET background nodes python3 -B "$GQ_ROOT/tests/kubernetes/kube_nodes.py" "$WORK" "$API_PORT" "$LOG_PORT"
   NODES_PID=$!
