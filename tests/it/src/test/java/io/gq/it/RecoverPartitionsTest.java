@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.cli.Tool;
+import io.gq.core.CoordinatorTopic;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
@@ -119,6 +120,37 @@ class RecoverPartitionsTest {
 
             giveUpOneMachine(cluster, topics, admin);
             recoverMetadata(cluster, topics, admin);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldFindAPartitionOfTheCoordinatorThatNeedsRecovery() {
+        try (ClusterFixture cluster =
+                ClusterFixture.named("recover-coordinator").start()) {
+            Topics topics = new Topics(cluster);
+            AdminTool admin = new AdminTool(cluster);
+            topics.create(SYNCED, 1, 3);
+            topics.append(SYNCED, 0, bytes("first"));
+            Tool.Run consumed = admin.gq("consume", SYNCED, "--group", "readers", "--from-beginning", "--max", "1");
+            assertThat(consumed.exit()).as(consumed.toString()).isZero();
+            topics.leader(CoordinatorTopic.NAME, 0);
+            topics.awaitReplicasEqual(CoordinatorTopic.NAME);
+            String group = topics.groupId(CoordinatorTopic.NAME, 0);
+
+            cluster.brokers().forEach(BrokerProcess::terminate); // so that the entries are in the group's own files
+            tear(openRaftLog(groupDirectory(cluster.node(2), "raft", group)));
+            tear(openRaftLog(groupDirectory(cluster.node(3), "raft", group)));
+            cluster.node(1).start();
+            startDistrusted(cluster.node(2), 1);
+            startDistrusted(cluster.node(3), 1);
+
+            await("recovery")
+                    .atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(
+                                    admin.run("recover-partitions", "--yes").err())
+                            .contains("recovered @coordinator-0"));
+            topics.leader(CoordinatorTopic.NAME, 0);
         }
     }
 
