@@ -62,7 +62,7 @@ record ChaosPlan(
         Map<String, String> config =
                 new TreeMap<>(Map.of("retention_ms", Long.toString(retention().toMillis()), "segment_bytes", "65536"));
         if (has(RunOption.TIERED)) {
-            config.putAll(TieredStore.TOPIC_CONFIG);
+            config.putAll(TieredStore.topicConfig(this));
         }
         return config;
     }

@@ -26,7 +26,7 @@ final class Testbed implements AutoCloseable {
     private static final int SIDE_STRETCH_WITH_OPTIONS = 5;
 
     /** A backlog in a saturated cluster would look like a leak. */
-    private static final int STRETCH_IN_SOAK = 3;
+    private static final int STRETCH_IN_SOAK = 5;
 
     private static final String DATA_KEPT = "gq.it.keep";
 

@@ -17,12 +17,15 @@ import java.util.Map;
 /** The object store of a run with tiered topics. */
 final class TieredStore {
 
-    static final Map<String, String> TOPIC_CONFIG =
-            Map.of("tiered", "true", "local_retention_ms", "2000", "local_retention_bytes", "65536");
-
     private static final int SWEEP_WAIT_S = 60;
 
     private TieredStore() {}
+
+    /** Every eviction fills a file of the Raft log. Beside the other workloads of a soak, frequent ones would saturate two cores. */
+    static Map<String, String> topicConfig(ChaosPlan plan) {
+        String localMs = plan.has(RunOption.RESOURCES) ? "30000" : "2000";
+        return Map.of("tiered", "true", "local_retention_ms", localMs, "local_retention_bytes", "65536");
+    }
 
     static void configure(ClusterFixture.Builder builder, ChaosPlan plan) {
         builder.set("tiering.location", plan.bucket().orElseGet(() -> directory(plan)))
