@@ -61,8 +61,8 @@ class RecoverPartitionsTest {
             losePayload(cluster.node(1), group, record(8));
             loseEndOfRaftLog(cluster.node(2), group);
             losePayload(cluster.node(3), group, record(19));
-            tear(openRaftLog(groupDirectory(cluster.node(2), "raft", synced)));
-            tear(openRaftLog(groupDirectory(cluster.node(3), "raft", synced)));
+            tearFirstLog(groupDirectory(cluster.node(2), "raft", synced));
+            tearFirstLog(groupDirectory(cluster.node(3), "raft", synced));
             cluster.brokers().forEach(broker -> broker.bootAs("second"));
             startDistrusted(cluster.node(1), 1);
             startDistrusted(cluster.node(2), 2);
@@ -228,6 +228,13 @@ class RecoverPartitionsTest {
     /** Of a write over several blocks, which nobody acknowledged, a later one reached the disk and the first did not. */
     private static void tear(Path log) {
         DataFiles.overwrite(log, (used(log) / BLOCK_BYTES + 1) * BLOCK_BYTES, bytes("the end of an entry"));
+    }
+
+    /** After a kill, the file need not exist, because replaying the write-ahead log creates it. Its entries end well before the tear. */
+    private static void tearFirstLog(Path group) {
+        Path current = group.resolve("current");
+        assertThat(current.toFile().isDirectory() || current.toFile().mkdirs()).isTrue();
+        DataFiles.overwrite(current.resolve("log_inprogress_0"), 8 * BLOCK_BYTES, bytes("the end of an entry"));
     }
 
     private static Path openRaftLog(Path directory) {
