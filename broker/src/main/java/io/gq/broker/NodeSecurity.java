@@ -73,6 +73,9 @@ final class NodeSecurity {
     private @Nullable SecurityMode marked;
     private volatile String initialFailure = "";
 
+    /** The initial settings, while readiness waits for them: a client takes a login that fails before admin exists as final. */
+    private volatile @Nullable InitialSecurity awaited;
+
     /**
      * @param authorizers given the ACL authorizer, returns the one that calls pass
      * @throws BrokerException INVALID_CONFIG if the settings would open an enforced cluster, or this broker is about to found a cluster
@@ -143,10 +146,18 @@ final class NodeSecurity {
         return authorizer;
     }
 
-    /** Why this broker admits no clients although its metadata is current. */
+    /** Why this broker is not ready for clients although its metadata is current. */
     Optional<String> obstacle() {
-        return images.isCurrent() && images.has(Feature.SECURITY) && !state.ready()
-                ? Optional.of(("The cluster has not adopted security.mode: enforced yet. " + initialFailure).strip())
+        if (!images.isCurrent() || !images.has(Feature.SECURITY)) {
+            return Optional.empty();
+        }
+        if (!state.ready()) {
+            return Optional.of(("The cluster has not adopted security.mode: enforced yet. " + initialFailure).strip());
+        }
+        InitialSecurity initial = awaited;
+        return initial != null && initial.pending()
+                ? Optional.of(
+                        ("The cluster has not adopted the initial security settings yet. " + initialFailure).strip())
                 : Optional.empty();
     }
 
@@ -168,6 +179,7 @@ final class NodeSecurity {
                 state,
                 env.hasher(),
                 changes);
+        awaited = initial;
         images.onImage(image -> follow());
         later(START_INTERVAL, () -> initialize(initial));
         SecurityAdmin.Settings settings = new SecurityAdmin.Settings(
@@ -192,14 +204,19 @@ final class NodeSecurity {
         }
         follow();
         if (!initial.pending()) {
+            awaited = null;
             return;
         }
         var unused = CompletableFuture.completedFuture(initial)
                 .thenCompose(InitialSecurity::apply)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        String cause = String.valueOf(
-                                ErrorMapping.toBrokerException(failure).getMessage());
+                        BrokerException rejection = ErrorMapping.toBrokerException(failure);
+                        if (!rejection.code().retriable()
+                                && rejection.code().kind() != ErrorCode.Kind.UNKNOWN_OUTCOME) {
+                            awaited = null; // it needs an operator, and only enforced mode must stay closed meanwhile
+                        }
+                        String cause = String.valueOf(rejection.getMessage());
                         if (!cause.equals(initialFailure)) {
                             LOG.warn("cannot apply the security settings yet cause={}", cause);
                         }

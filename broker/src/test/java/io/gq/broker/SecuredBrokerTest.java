@@ -84,6 +84,32 @@ class SecuredBrokerTest {
     }
 
     @Test
+    void shouldNotBeReadyInOpenModeUntilItHasCreatedAdmin() throws Exception {
+        writePassword();
+        create("open");
+        CompletableFuture<Void> hashing = new CompletableFuture<>();
+        runtime.threads().passwords().execute(hashing::join);
+        try {
+            broker.start();
+            awaitNotReady("security settings");
+        } finally {
+            hashing.complete(null);
+        }
+        assertThat(broker.awaitReady(PATIENCE)).isTrue();
+    }
+
+    @Test
+    void shouldBeReadyInOpenModeAlthoughThePasswordFileIsMissing() throws Exception {
+        start("open", "security.admin_password_file=");
+        assertThat(broker.awaitReady(PATIENCE)).isTrue();
+        broker.close();
+
+        start("open");
+
+        assertThat(broker.awaitReady(PATIENCE)).isTrue();
+    }
+
+    @Test
     void shouldNotFoundAClusterAloneWithoutThePasswordFile() {
         assertThatThrownBy(() -> start("enforced")).hasMessageContaining("security.admin_password_file");
     }
@@ -95,15 +121,7 @@ class SecuredBrokerTest {
         assertThat(broker.awaitReady(PATIENCE)).isTrue();
         restartWithoutPasswordAndMode();
 
-        int port = probe(connect("one")).getListenersOrThrow("http").getPort();
-        HttpClient http = HttpClient.newHttpClient();
-        HttpRequest ready = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health/ready"))
-                .build();
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            HttpResponse<String> health = http.send(ready, HttpResponse.BodyHandlers.ofString());
-            assertThat(health.statusCode()).isEqualTo(503);
-            assertThat(health.body()).contains("security.admin_password_file");
-        });
+        awaitNotReady("security.admin_password_file");
         assertThatThrownBy(() -> listUsers(connect("two"))).hasMessageContaining("NOT_READY");
 
         writePassword();
@@ -111,6 +129,18 @@ class SecuredBrokerTest {
         restartWithoutPasswordAndMode();
         assertThat(broker.awaitReady(PATIENCE)).isTrue();
         assertNoBroker(connect("two"));
+    }
+
+    private void awaitNotReady(String reason) {
+        int port = probe(connect("one")).getListenersOrThrow("http").getPort();
+        HttpClient http = HttpClient.newHttpClient();
+        HttpRequest ready = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health/ready"))
+                .build();
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            HttpResponse<String> health = http.send(ready, HttpResponse.BodyHandlers.ofString());
+            assertThat(health.statusCode()).isEqualTo(503);
+            assertThat(health.body()).contains(reason);
+        });
     }
 
     private void restartWithoutPasswordAndMode() throws Exception {
@@ -121,6 +151,11 @@ class SecuredBrokerTest {
     }
 
     private void start(String mode, String... settings) throws Exception {
+        create(mode, settings);
+        broker.start();
+    }
+
+    private void create(String mode, String... settings) throws Exception {
         writeConfig("one");
         List<String> all = new ArrayList<>(List.of(
                 "data_dir=" + home.resolve("data"),
@@ -146,7 +181,6 @@ class SecuredBrokerTest {
                 .config();
         runtime = BrokerRuntime.create(config);
         broker = new Broker(config, UnaryOperator.identity(), runtime);
-        broker.start();
     }
 
     private void writePassword() throws IOException {
