@@ -257,7 +257,8 @@ public final class TransactionCoordinator {
             }
             TransactionRecord aborted = record(applied);
             LOG.info("transaction aborted transactionalId={} because=\"{}\"", open.getTransactionalId(), reason);
-            return markers.awaitMarked(aborted).thenApply(done -> true);
+            // The abort stands even if its markers are late, and a retry would report that nothing was open.
+            return markers.awaitMarked(aborted).handle((done, failure) -> true);
         });
     }
 

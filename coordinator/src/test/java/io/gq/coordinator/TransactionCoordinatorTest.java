@@ -306,6 +306,19 @@ class TransactionCoordinatorTest {
     }
 
     @Test
+    void shouldReportAnAbortThatIsInTheLogWhenTheLeaderChangesBeforeItsMarkers() {
+        join(init(), 0);
+        shard.cluster.reachable = false;
+        CompletableFuture<Boolean> aborted = coordinator().abort(record());
+        shard.scheduler.advance(Duration.ofMillis(500));
+        assertThat(aborted).isNotDone();
+
+        shard.changeLeader();
+
+        assertThat(shard.await(aborted)).isTrue();
+    }
+
+    @Test
     void shouldNotLetAnInitThatTimedOutFenceItsOwnRetry() {
         Producer first = init();
         join(first, 0);

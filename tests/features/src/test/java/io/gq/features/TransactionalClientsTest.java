@@ -12,6 +12,7 @@ import io.gq.client.consumer.Consumer;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.TransactionalProducer;
+import io.gq.client.transaction.TransactionDescription;
 import io.gq.client.transaction.TransactionalProcessor;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
@@ -55,6 +56,10 @@ class TransactionalClientsTest {
         cluster = shared;
         new Topics(cluster).create(TOPIC, 2, 3);
         client = GqClient.connect(cluster.bootstrap());
+        // An earlier test's transaction would count in the metrics until it times out, and by then this test's has too.
+        client.transactions().list().stream()
+                .filter(left -> left.state() == TransactionDescription.State.OPEN)
+                .forEach(left -> client.transactions().abort(left.transactionalId()));
     }
 
     @AfterEach
