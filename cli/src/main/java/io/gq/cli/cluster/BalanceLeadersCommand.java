@@ -9,6 +9,7 @@ import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
+import io.gq.cli.support.Topics;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.BrokerDescription;
 import io.gq.client.admin.LeaderBalance;
@@ -65,7 +66,7 @@ public final class BalanceLeadersCommand extends AdminCommand {
                 .collect(Collectors.toSet());
         List<String> movable = new ArrayList<>();
         List<String> stuck = new ArrayList<>();
-        for (TopicDescription topic : admin.listTopics()) {
+        for (TopicDescription topic : Topics.includingInternal(admin)) {
             for (PartitionDescription partition : topic.partitions()) {
                 int preferred = partition.replicas().get(0);
                 if (partition.leader() != preferred) {

@@ -7,13 +7,13 @@ import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Reply;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
+import io.gq.cli.support.Topics;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.RecoveryPlan;
 import io.gq.client.admin.TopicDescription;
-import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import java.time.Duration;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -130,7 +129,7 @@ public final class RecoverPartitionsCommand extends AdminCommand {
 
     /** An election that is under way is nobody's trouble, and of brokers that are down another command tells. */
     private List<RecoveryPlan> stuck(Admin admin) {
-        return Stream.concat(admin.listTopics().stream(), coordinatorTopic(admin).stream())
+        return Topics.includingInternal(admin).stream()
                 .flatMap(t -> leaderless(t).stream())
                 .flatMap(p -> plan(admin, p).stream())
                 .filter(plan -> plan.replicas().stream().anyMatch(RecoveryText::mayNotVote))
@@ -138,19 +137,6 @@ public final class RecoverPartitionsCommand extends AdminCommand {
                         .filter(refusal -> refusal.code() == ErrorCode.NOTHING_TO_RECOVER)
                         .isEmpty())
                 .toList();
-    }
-
-    /** The list of topics omits it, but groups and transactions are unavailable while one of its partitions is. */
-    private static Optional<TopicDescription> coordinatorTopic(Admin admin) {
-        try {
-            return Optional.of(
-                    admin.describeTopic(CoordinatorTopic.NAME, List.of(0)).topic());
-        } catch (GqException e) {
-            if (e.code() == ErrorCode.UNKNOWN_TOPIC || e.code() == ErrorCode.UNAUTHORIZED) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 
     /** Empty where the broker asked is an older one, which recovers topics with durability=replicated only. */

@@ -8,6 +8,7 @@ import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
+import io.gq.cli.support.Topics;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
@@ -94,7 +95,7 @@ public final class VerifyCommand extends AdminCommand {
 
     private List<TopicPartition> wanted(Admin admin) {
         List<TopicDescription> topics = topic.isEmpty()
-                ? admin.listTopics()
+                ? Topics.includingInternal(admin)
                 : List.of(admin.describeTopic(topic, List.of(0)).topic());
         List<TopicPartition> wanted = new ArrayList<>();
         for (TopicDescription found : topics) {

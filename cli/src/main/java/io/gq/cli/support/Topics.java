@@ -5,12 +5,14 @@ import io.gq.client.admin.Admin;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.TopicDescription;
+import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Look-ups of topics that dry runs and confirmations share. */
+/** Look-ups of topics that commands share. */
 public final class Topics {
 
     private static final int PREFIX_MAX = 200;
@@ -22,6 +24,19 @@ public final class Topics {
         return admin.listTopics().stream()
                 .filter(topic -> topic.name().equals(name))
                 .findFirst();
+    }
+
+    /** The listed topics, and the coordinator's topic if it exists and the caller may see it. */
+    public static List<TopicDescription> includingInternal(Admin admin) {
+        List<TopicDescription> topics = new ArrayList<>(admin.listTopics());
+        try {
+            topics.add(admin.describeTopic(CoordinatorTopic.NAME, List.of(0)).topic());
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNKNOWN_TOPIC && e.code() != ErrorCode.UNAUTHORIZED) {
+                throw e;
+            }
+        }
+        return topics;
     }
 
     public static TopicDescription require(Admin admin, String name) {

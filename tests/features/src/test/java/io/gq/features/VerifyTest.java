@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.DirectoryCheck;
 import io.gq.cli.Tool;
+import io.gq.client.GqClient;
+import io.gq.core.CoordinatorTopic;
 import io.gq.core.GroupId;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.BrokerProcess;
@@ -22,13 +24,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** {@code gq-admin verify} finds what is rotten, and has it mended. */
 @Tag("cluster")
 @Order(1)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class VerifyTest {
 
     private static final int RECORDS = 60;
@@ -98,6 +103,20 @@ class VerifyTest {
         Rot.awaitMended(victim, topics, "asked", marker);
         Tool.Run after = admin.run("verify", "asked");
         assertThat(after.exit()).as(after.out() + after.err()).isZero();
+    }
+
+    @Test
+    @Order(1) // before other tests leave damage
+    void shouldVerifyTheCoordinatorTopicUnlessATopicIsNamed() {
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            client.producer().buildTransactional("verified").close();
+        }
+        new Topics(cluster).awaitReplicasEqual(CoordinatorTopic.NAME);
+
+        Tool.Run all = new AdminTool(cluster).run("verify");
+
+        assertThat(all.exit()).as(all.out() + all.err()).isZero();
+        assertThat(all.out()).contains(CoordinatorTopic.NAME);
     }
 
     @Test
