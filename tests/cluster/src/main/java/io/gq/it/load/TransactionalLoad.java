@@ -159,7 +159,9 @@ public final class TransactionalLoad implements AutoCloseable {
         Map<TopicPartition, End> copyEnds = stableEnds(COPY_PARTITIONS, timeout);
         List<Seen> copies = readAll(copyEnds, timeout);
         ends.putAll(copyEnds);
-        return new TransactionHistory(transactions.all(), List.copyOf(reads), finalRead, copies, copiedBelow(), ends);
+        Map<TopicPartition, Long> copiedBelow = copiedBelow();
+        client.close(); // once the cluster is gone, each abandoned producer's abort would wait for its delivery timeout
+        return new TransactionHistory(transactions.all(), List.copyOf(reads), finalRead, copies, copiedBelow, ends);
     }
 
     private boolean copied(List<Seen> records) {
