@@ -212,6 +212,10 @@ class RestClusterTest {
                 .forEach(partition ->
                         Api.eventually(() -> api.post(201, RECORDS, "{'value':'kept','partition':" + partition + "}")));
         assertThat(polls).allSatisfy(poll -> assertThat(poll.join().body()).contains("kept"));
+        // A follower learns of a commit after the client does, and cannot learn of it without a quorum.
+        Api.eventually(() -> assertThat(api.get("/partitions?topic=logs").findValuesAsText("lag"))
+                .hasSize(6)
+                .containsOnly("0"));
 
         cluster.node(2).kill();
         api.awaitValue("/partitions?topic=logs&state=leaderless", "/total", 3);
