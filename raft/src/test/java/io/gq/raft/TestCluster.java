@@ -164,15 +164,27 @@ public final class TestCluster implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> {
-                    if (System.nanoTime() - next[0]
-                            >= 0) { // votes may be split, or a host may not have opened the group yet
+                    // Votes may be split, or a host may not have opened the group yet.
+                    if (System.nanoTime() - next[0] >= 0 && !wanted.leads(group)) {
                         ableToWin(group, wanted).find(group).ifPresent(RatisGroup::startElection);
                         next[0] = System.nanoTime() + patience[0];
                         patience[0] *= 2; // on a slow machine an election takes longer, and the next one would void it
                     }
-                    return wanted.leadsReady(group);
+                    return leadsUncontested(group, wanted);
                 });
         return wanted;
+    }
+
+    /** An election that is still running on another host would depose the leader after the test has begun to rely on it. */
+    private boolean leadsUncontested(GroupId group, Host leader) {
+        List<Leadership> all = hosts.values().stream()
+                .flatMap(host -> host.leadership(group).stream())
+                .toList();
+        return leader.leadership(group)
+                .filter(own -> own.role() == Leadership.Role.LEADER && own.ready())
+                .filter(own -> all.stream()
+                        .noneMatch(other -> other.role() == Leadership.Role.CANDIDATE || other.term() > own.term()))
+                .isPresent();
     }
 
     /** The host, or who has an entry of an earlier leader that the host lacks: then the others would vote for no one else. */
@@ -306,9 +318,18 @@ public final class TestCluster implements AutoCloseable {
                     .orElse(LogPosition.NONE);
         }
 
+        private Optional<Leadership> leadership(GroupId group) {
+            return find(group).map(RatisGroup::leadership);
+        }
+
+        private boolean leads(GroupId group) {
+            return leadership(group)
+                    .filter(leadership -> leadership.role() == Leadership.Role.LEADER)
+                    .isPresent();
+        }
+
         boolean leadsReady(GroupId group) {
-            return find(group)
-                    .map(RatisGroup::leadership)
+            return leadership(group)
                     .filter(leadership -> leadership.role() == Leadership.Role.LEADER && leadership.ready())
                     .isPresent();
         }
