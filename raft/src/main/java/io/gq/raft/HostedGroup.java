@@ -35,6 +35,7 @@ final class HostedGroup implements AppendGate.Log {
     private final Path directory;
     private final AtomicReference<@Nullable String> end = new AtomicReference<>();
     private final Proposals proposals;
+    private final Transfers transfers;
     private final AtomicReference<@Nullable String> condemned = new AtomicReference<>();
     private final ReadRounds readRounds = new ReadRounds();
     private final FollowerReaders readers;
@@ -57,6 +58,7 @@ final class HostedGroup implements AppendGate.Log {
         this.server = server;
         this.directory = directory;
         this.proposals = new Proposals(id, config);
+        this.transfers = new Transfers(id);
         this.readers = new FollowerReaders(environment.nanoClock());
         this.machine = new RatisStateMachine(id, machine, log, proposals, config, environment, owner);
         this.gate = new AppendGate(id.toString(), this, environment.scheduler());
@@ -73,6 +75,10 @@ final class HostedGroup implements AppendGate.Log {
 
     Proposals proposals() {
         return proposals;
+    }
+
+    Transfers transfers() {
+        return transfers;
     }
 
     ReadRounds readRounds() {

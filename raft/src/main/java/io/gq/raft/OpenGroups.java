@@ -228,6 +228,7 @@ final class OpenGroups {
     private void release(HostedGroup hosted) {
         hosted.awaitNotice();
         hosted.proposals().abandon("was closed");
+        hosted.transfers().close();
         try {
             hosted.machine().close();
         } catch (IOException | RuntimeException e) {

@@ -37,6 +37,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
 import org.apache.ratis.server.impl.DirectAppends;
+import org.apache.ratis.server.impl.PooledDivision;
 import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -189,34 +190,25 @@ public final class RatisGroup implements GroupReplica {
 
     @Override
     public CompletableFuture<Void> transferLeadership(NodeId to, Duration timeout) {
-        return bounded("transferLeadership", ErrorCode.LEADER_NOT_AVAILABLE, timeout, () -> {
+        return transfer("transferLeadership", timeout, () -> {
             RaftPeer target = voter(to)
                     .orElseThrow(() -> new BrokerException(
                             ErrorCode.INVALID_REQUEST,
                             "node: " + to + " (expected: a voter of group " + hosted.id() + ")"));
-            return server.transferLeadershipAsync(new TransferLeadershipRequest(
-                    clientId,
-                    server.getId(),
-                    hosted.raftId(),
-                    callIds.incrementAndGet(),
-                    target.getId(),
-                    timeout.toMillis()));
+            RaftServer.Division division = hosted.division();
+            return server.transferLeadershipAsync(transferRequest(target.getId(), timeout))
+                    .whenComplete((reply, failure) -> PooledDivision.forgetFailedTransfer(division));
         });
     }
 
     @Override
     public CompletableFuture<Void> stepDown(Duration timeout) {
-        return bounded(
-                "stepDown",
-                ErrorCode.LEADER_NOT_AVAILABLE,
-                timeout,
-                () -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                        clientId,
-                        server.getId(),
-                        hosted.raftId(),
-                        callIds.incrementAndGet(),
-                        null,
-                        timeout.toMillis())));
+        return transfer("stepDown", timeout, () -> server.transferLeadershipAsync(transferRequest(null, timeout)));
+    }
+
+    private TransferLeadershipRequest transferRequest(@Nullable RaftPeerId to, Duration timeout) {
+        return new TransferLeadershipRequest(
+                clientId, server.getId(), hosted.raftId(), callIds.incrementAndGet(), to, timeout.toMillis());
     }
 
     @Override
@@ -388,6 +380,10 @@ public final class RatisGroup implements GroupReplica {
     @Override
     public GroupStatus status() {
         return view.status();
+    }
+
+    private CompletableFuture<Void> transfer(String name, Duration timeout, Call<RaftClientReply> call) {
+        return hosted.transfers().watch(bounded(name, ErrorCode.LEADER_NOT_AVAILABLE, timeout, call));
     }
 
     private CompletableFuture<Void> bounded(String name, ErrorCode late, Duration timeout, Call<RaftClientReply> call) {

@@ -126,6 +126,31 @@ final class GroupFencingTest {
         }
     }
 
+    /** A broker hands its groups over one at a time, so a transfer that waited for its timeout would delay all the others. */
+    @Test
+    void shouldFailALeadershipTransferWhenItsGroupIsFenced() throws Exception {
+        RaftConfig patient = TestCluster.quickConfig()
+                .withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6))
+                .withFirstElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6));
+        try (TestCluster cluster = new TestCluster(directory, patient, 3)) {
+            GroupId group = cluster.create();
+            TestCluster.Host leader = cluster.lead(group, 1);
+            cluster.host(2).stop();
+            cluster.host(3).raft.hosted(group).orElseThrow().gate().close("cut off");
+            CompletableFuture<?> unused = leader.group(group).propose(ToyMachine.bytes("a"), null);
+            CompletableFuture<Void> transfer =
+                    leader.group(group).transferLeadership(cluster.host(2).self.node(), Duration.ofHours(1));
+            assertThat(transfer).isNotDone();
+
+            leader.raft.storageFailed(group, new IOException("no room"));
+
+            assertThatThrownBy(() -> cluster.get(transfer))
+                    .isInstanceOfSatisfying(
+                            BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE))
+                    .hasMessageContaining("was closed");
+        }
+    }
+
     @Test
     void shouldCloseOnlyItsGroupWhenAMachineThrows() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3)) {

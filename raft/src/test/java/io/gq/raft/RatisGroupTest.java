@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.impl.PooledDivision;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -215,6 +216,29 @@ final class RatisGroupTest {
                     ErrorCode.INVALID_REQUEST,
                     () -> cluster.get(next.group(group).transferLeadership(new NodeId(99), TestCluster.LONG)));
             assertThat(leader.machine(group).events).contains("follow");
+        }
+    }
+
+    /** Ratis starts no timer for a transfer whose request to the target has already failed. Running its tasks in place forces that order. */
+    @Test
+    void shouldAcceptWritesAfterATransferThatFailsImmediately() throws Exception {
+        RaftConfig patient = TestCluster.quickConfig()
+                .withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6))
+                .withFirstElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6));
+        try (TestCluster cluster = new TestCluster(directory, patient, 3)) {
+            GroupId group = cluster.create();
+            RatisGroup leader = cluster.lead(group, 1).group(group);
+            cluster.write(group, "a");
+            cluster.awaitWords(group, List.of("a"));
+            cluster.host(2).stop();
+
+            CompletableFuture<Void> transfer = PooledDivision.inPlace(
+                    cluster.host(1).raft.hosted(group).orElseThrow().division(),
+                    () -> leader.transferLeadership(new NodeId(2), Duration.ofSeconds(1)));
+
+            assertCode(ErrorCode.LEADER_NOT_AVAILABLE, () -> cluster.get(transfer));
+            cluster.write(group, "b");
+            cluster.awaitWords(group, List.of("a", "b"));
         }
     }
 

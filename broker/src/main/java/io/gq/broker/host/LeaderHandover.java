@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -23,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves leaders off a node that stops, in short attempts: a target that stops as well is left for another. One group after the other, more
- * at a time only where there are many: a group takes no writes while it moves, and elections at the same time slow each other down.
+ * Moves leaders off a node that stops or has a full disk, in short attempts. A target that is stopping too, or has failed to take a group,
+ * is left for another. Groups move one at a time unless there are many: a group takes no writes while it moves, and concurrent elections
+ * slow each other down. An instance serves one handover.
  */
 public final class LeaderHandover {
 
@@ -42,6 +44,7 @@ public final class LeaderHandover {
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final Waits waits;
+    private final Map<NodeId, Integer> failures = new ConcurrentHashMap<>();
 
     /** @param takesOver whether a node is alive and not stopping itself, asked before each attempt */
     public LeaderHandover(
@@ -103,12 +106,24 @@ public final class LeaderHandover {
         }
         Duration attempt = Duration.ofNanos(Math.min(ATTEMPT.toNanos(), timeLeft));
         CompletableFuture<Void> moved = target(group)
-                .map(to -> group.transferLeadership(to, attempt))
+                .map(to -> transfer(group, to, attempt))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
-        return moved.handle((done, failure) -> null).thenCompose(tried -> moveOn(waiting, deadline));
+        return moved.thenCompose(tried -> moveOn(waiting, deadline));
     }
 
-    /** The most up-to-date other voter that takes over; empty if the group has closed meanwhile, as groups do on a full disk. */
+    private CompletableFuture<Void> transfer(GroupReplica group, NodeId to, Duration timeout) {
+        return group.transferLeadership(to, timeout).handle((done, failure) -> {
+            if (failure != null && group.leadership().role() == Leadership.Role.LEADER) {
+                failures.merge(to, 1, Integer::sum);
+            }
+            return null;
+        });
+    }
+
+    /**
+     * Of the other voters that take over, the one with the fewest failed transfers, and then the smallest lag. Empty if the group has closed
+     * meanwhile, as groups do on a full disk.
+     */
     private Optional<NodeId> target(GroupReplica group) {
         GroupStatus status;
         try {
@@ -119,7 +134,8 @@ public final class LeaderHandover {
         Map<PeerId, Long> lags = status.lags();
         return status.voters().stream()
                 .filter(peer -> !peer.node().equals(self) && takesOver.test(peer.node()))
-                .min(Comparator.comparingLong((PeerId peer) -> lags.getOrDefault(peer, Long.MAX_VALUE))
+                .min(Comparator.comparingInt((PeerId peer) -> failures.getOrDefault(peer.node(), 0))
+                        .thenComparingLong(peer -> lags.getOrDefault(peer, Long.MAX_VALUE))
                         .thenComparing(PeerId::node))
                 .map(PeerId::node);
     }

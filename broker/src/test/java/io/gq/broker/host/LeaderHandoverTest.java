@@ -1,6 +1,7 @@
 package io.gq.broker.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
@@ -41,6 +42,31 @@ final class LeaderHandoverTest {
 
             new LeaderHandover(leader, node -> true, new ManualScheduler(), System::nanoTime, Waits.REAL)
                     .run(List.of(closed, led), RaftTrio.LONG);
+
+            assertThat(led.leadership().role()).isNotEqualTo(Leadership.Role.LEADER);
+        }
+    }
+
+    /** The closed replica of a quiet group does not fall behind, and its broker is alive, so it still looks like the best target. */
+    @Test
+    void shouldTryAnotherTargetAfterAFailedTransfer() throws IOException {
+        GroupId group = new GroupId(new UUID(1, 1));
+        try (RaftTrio trio = new RaftTrio(directory, group)) {
+            List<NodeId> nodes = Stream.of(1, 2, 3).map(NodeId::new).toList();
+            List<PeerId> founders = nodes.stream().map(trio::peer).toList();
+            nodes.forEach(node -> trio.host(node).open(group, founders, trio.machines(node)));
+            NodeId leader = trio.awaitLeader();
+            GroupReplica led = trio.host(leader).group(group).orElseThrow();
+            await().atMost(RaftTrio.LONG)
+                    .until(() -> led.status().lags().values().stream().allMatch(lag -> lag == 0));
+            NodeId firstChoice = nodes.stream()
+                    .filter(node -> !node.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            trio.host(firstChoice).close(group);
+
+            new LeaderHandover(leader, node -> true, trio.scheduler(), System::nanoTime, Waits.REAL)
+                    .run(List.of(led), RaftTrio.LONG);
 
             assertThat(led.leadership().role()).isNotEqualTo(Leadership.Role.LEADER);
         }

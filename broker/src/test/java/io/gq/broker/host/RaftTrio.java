@@ -194,6 +194,10 @@ final class RaftTrio implements MemberChanges, AutoCloseable {
         timer.shutdownNow();
     }
 
+    Scheduler scheduler() {
+        return new Timer();
+    }
+
     private final class Timer implements Scheduler {
 
         @Override

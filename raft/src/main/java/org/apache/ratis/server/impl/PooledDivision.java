@@ -7,6 +7,7 @@ import io.gq.raft.transport.IoThreads;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
@@ -57,6 +58,20 @@ public final class PooledDivision {
             return ((RaftServerImpl) division).setConfigurationAsync(request);
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Ratis never forgets a transfer that fails as it starts, so the leader would reject writes for as long as the target is down. */
+    public static void forgetFailedTransfer(RaftServer.Division division) {
+        try {
+            AtomicReference<?> pending = (AtomicReference<?>)
+                    RatisInternals.value(((RaftServerImpl) division).getTransferLeadership(), "pending");
+            pending.updateAndGet(transfer -> transfer instanceof TransferLeadership.PendingRequest request
+                            && request.getReplyFuture().isDone()
+                    ? null
+                    : transfer);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("unsupported Ratis version; gq requires 3.3.0", e);
         }
     }
 
