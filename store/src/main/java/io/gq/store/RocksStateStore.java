@@ -245,6 +245,7 @@ public final class RocksStateStore implements StateStore {
     public void flush() throws IOException {
         Lock lock = lockToWrite();
         try {
+            checkWritable();
             makeDurable();
         } finally {
             lock.unlock();
@@ -317,6 +318,18 @@ public final class RocksStateStore implements StateStore {
             db.write(unlogged, changes);
         } catch (RocksDBException e) {
             throw writeFailed("write", e);
+        }
+    }
+
+    /**
+     * While RocksDB rejects writes, it still queues flushes. Each one fails and then sleeps for a second, and neither resuming nor closing
+     * begins until the queue is empty.
+     */
+    private void checkWritable() throws IOException {
+        try (WriteBatch nothing = new WriteBatch()) {
+            db.write(unlogged, nothing);
+        } catch (RocksDBException e) {
+            throw writeFailed("flush", e);
         }
     }
 

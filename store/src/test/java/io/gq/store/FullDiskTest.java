@@ -2,6 +2,7 @@ package io.gq.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.condition.OS.LINUX;
 
 import io.gq.core.GroupId;
@@ -9,6 +10,7 @@ import io.gq.core.store.StateStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,24 +31,51 @@ final class FullDiskTest {
         AtomicLong nanos = new AtomicLong();
         try (RocksStateStore store = RocksStateStore.open(directory, RocksStateStoreConfig.defaults(), nanos::get)) {
             commit(store, 1);
-            for (int number = 0; number < TABLE_FILES; number++) {
-                if (!Files.exists(tableFile(number))) {
-                    Files.createSymbolicLink(tableFile(number), Path.of("/dev/full"));
-                }
-            }
+            fillDisk();
             assertThatThrownBy(() -> commit(store, 2)).hasMessageContaining("No space left");
 
             nanos.set(TimeUnit.MINUTES.toNanos(1));
             assertThatThrownBy(() -> commit(store, 3)).isInstanceOf(IOException.class);
-            for (int number = 0; number < TABLE_FILES; number++) {
-                if (Files.isSymbolicLink(tableFile(number))) {
-                    Files.deleteIfExists(tableFile(number));
-                }
-            }
+            freeDisk();
 
             commit(store, 4);
             assertThat(store.get(GROUP, new byte[] {1})).containsExactly(1);
             assertThat(store.get(GROUP, new byte[] {4})).containsExactly(4);
+        }
+    }
+
+    /** Each flush that RocksDB queues in its error state delays the recovery by a second. The clock stands still, so nothing reopens the store. */
+    @Test
+    void shouldResumeAfterManyFlushesOnAFullDisk() throws IOException {
+        try (RocksStateStore store = RocksStateStore.open(directory, RocksStateStoreConfig.defaults(), () -> 0)) {
+            fillDisk();
+            assertThatThrownBy(() -> commit(store, 1)).hasMessageContaining("No space left");
+            for (int attempt = 0; attempt < 100; attempt++) {
+                assertThatThrownBy(store::flush).hasMessageContaining("No space left");
+            }
+
+            freeDisk();
+
+            await().atMost(Duration.ofSeconds(60))
+                    .ignoreException(IOException.class)
+                    .untilAsserted(store::flush);
+            assertThat(store.get(GROUP, new byte[] {1})).containsExactly(1);
+        }
+    }
+
+    private void fillDisk() throws IOException {
+        for (int number = 0; number < TABLE_FILES; number++) {
+            if (!Files.exists(tableFile(number))) {
+                Files.createSymbolicLink(tableFile(number), Path.of("/dev/full"));
+            }
+        }
+    }
+
+    private void freeDisk() throws IOException {
+        for (int number = 0; number < TABLE_FILES; number++) {
+            if (Files.isSymbolicLink(tableFile(number))) {
+                Files.deleteIfExists(tableFile(number));
+            }
         }
     }
 
