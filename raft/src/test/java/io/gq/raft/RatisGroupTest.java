@@ -10,12 +10,15 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Outcome;
+import io.gq.raft.disk.Directories;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.impl.PooledDivision;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -239,6 +242,28 @@ final class RatisGroupTest {
             assertCode(ErrorCode.LEADER_NOT_AVAILABLE, () -> cluster.get(transfer));
             cluster.write(group, "b");
             cluster.awaitWords(group, List.of("a", "b"));
+        }
+    }
+
+    /** Each attempt syncs the machine's files and logs an error. */
+    @Test
+    void shouldNotRetryAFailedCheckpointAfterEveryEntry() throws Exception {
+        try (TestCluster cluster =
+                new TestCluster(directory, TestCluster.quickConfig().withLog(1 << 20, 10, 100), 1)) {
+            GroupId group = cluster.create();
+            TestCluster.Host host = cluster.awaitLeader(group);
+            Path obstacle = host.machineDirectory(group).resolve("checkpoint");
+            Files.createDirectories(obstacle.resolve("content"));
+            AtomicInteger attempts = new AtomicInteger();
+            host.machine(group).beforeCheckpoint = attempts::incrementAndGet;
+
+            TestCluster.words("w", 40).forEach(word -> cluster.write(group, word));
+            assertThat(attempts).hasValueBetween(1, 5);
+
+            Directories.delete(obstacle);
+            TestCluster.words("x", 11).forEach(word -> cluster.write(group, word));
+            await().atMost(TestCluster.LONG)
+                    .until(() -> host.machine(group).checkpointed().index() > 0);
         }
     }
 

@@ -46,6 +46,9 @@ final class PooledUpdater extends StateMachineUpdater {
     private long checkpointed;
     private boolean checkpointRequested;
 
+    /** After a failed checkpoint, none is overdue before this entry is applied. */
+    private long retryIndex = Long.MIN_VALUE;
+
     /** The checkpoint after which the machine was asked for the next one. */
     private long delegatedAfter = Long.MIN_VALUE;
 
@@ -214,7 +217,7 @@ final class PooledUpdater extends StateMachineUpdater {
     private boolean isCheckpointOverdue() {
         long entries = applied - checkpointed;
         long entriesMax = updated.checkpointEntries();
-        if (entries < entriesMax) {
+        if (entries < entriesMax || applied < retryIndex) {
             return false;
         }
         if (delegatedAfter != checkpointed && updated.requestCheckpoint()) {
@@ -230,6 +233,7 @@ final class PooledUpdater extends StateMachineUpdater {
             index = machine.takeSnapshot();
         } catch (IOException e) {
             LOG.error("checkpoint failed group={}", server.getMemberId(), e);
+            retryIndex = applied + updated.checkpointEntries();
             return;
         }
         server.getSnapshotRequestHandler().completeTakingSnapshot(index);
