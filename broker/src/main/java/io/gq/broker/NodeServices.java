@@ -302,6 +302,7 @@ final class NodeServices {
                         state.leaders(),
                         replicas,
                         state::heardLately,
+                        load::diskFull,
                         config.shutdown().transferTimeout(),
                         mode),
                 new PartitionRecovery(router, changes, this::controllerGroup, state.leaders(), replicas),

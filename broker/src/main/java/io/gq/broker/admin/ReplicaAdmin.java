@@ -43,6 +43,7 @@ public final class ReplicaAdmin {
     private final LeaderTable leaders;
     private final ReplicaClient replicas;
     private final Predicate<NodeId> alive;
+    private final Predicate<NodeId> diskFull;
     private final Duration transferTimeout;
     private final RunMode mode;
 
@@ -53,6 +54,7 @@ public final class ReplicaAdmin {
             LeaderTable leaders,
             ReplicaClient replicas,
             Predicate<NodeId> alive,
+            Predicate<NodeId> diskFull,
             Duration transferTimeout,
             RunMode mode) {
         this.images = images;
@@ -60,6 +62,7 @@ public final class ReplicaAdmin {
         this.leaders = leaders;
         this.replicas = replicas;
         this.alive = alive;
+        this.diskFull = diskFull;
         this.transferTimeout = transferTimeout;
         this.mode = mode;
     }
@@ -127,15 +130,34 @@ public final class ReplicaAdmin {
                     ErrorCode.INVALID_REQUEST,
                     "to node: " + to + " (expected: one of the replicas " + partition.replicas() + ")");
         }
-        LeaderTable.Leader leader = leaders.leaderOf(partition.group())
-                .orElseThrow(() -> new NotLeaderException(
-                        new TopicPartition(topic.name(), partition.partition()) + " currently has no leader",
-                        Optional.empty(),
-                        0));
+        TopicPartition name = new TopicPartition(topic.name(), partition.partition());
+        NodeId from = leaders.leaderOf(partition.group())
+                .orElseThrow(() -> new NotLeaderException(name + " currently has no leader", Optional.empty(), 0))
+                .node();
+        Move move = new Move(name, partition.group(), from, to);
+        if (!from.equals(to)) {
+            checkTarget(move);
+        }
         mode.beforeChange();
-        return leader.node().equals(to)
-                ? CompletableFuture.completedFuture(null)
-                : replicas.transferLeader(leader.node(), partition.group(), to, transferTimeout);
+        return from.equals(to) ? CompletableFuture.completedFuture(null) : transfer(move, transferTimeout);
+    }
+
+    private void checkTarget(Move move) {
+        if (!alive.test(move.to())) {
+            throw move.rejected(ErrorCode.BROKER_UNAVAILABLE, "is down");
+        }
+        if (diskFull.test(move.to())) {
+            throw move.rejected(ErrorCode.DISK_FULL, "has a full disk");
+        }
+    }
+
+    /** A leader accepts no writes while it waits for its successor, so it is asked only once the successor's replica has responded. */
+    private CompletableFuture<Void> transfer(Move move, Duration timeout) {
+        return replicas.describe(move.to(), move.group(), false)
+                .exceptionally(failure -> {
+                    throw move.rejected(ErrorCode.BROKER_UNAVAILABLE, "is unreachable or has not opened its replica");
+                })
+                .thenCompose(status -> replicas.transferLeader(move.from(), move.group(), move.to(), timeout));
     }
 
     /** Moves leaders to their preferred nodes, a few at a time; what cannot be moved is counted and left. */
@@ -151,10 +173,11 @@ public final class ReplicaAdmin {
                         .orElse(null);
                 if (to.equals(from)) {
                     counts.setPreferred(counts.getPreferred() + 1);
-                } else if (from == null || !alive.test(to)) {
+                } else if (from == null || !alive.test(to) || diskFull.test(to)) {
                     counts.setLeft(counts.getLeft() + 1);
                 } else {
-                    moves.add(new Move(partition.group(), from, to));
+                    moves.add(new Move(
+                            new TopicPartition(topic.name(), partition.partition()), partition.group(), from, to));
                 }
             }
         }
@@ -174,12 +197,18 @@ public final class ReplicaAdmin {
         if (next == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return replicas.transferLeader(next.from(), next.group(), next.to(), MOVE_TIMEOUT)
+        return transfer(next, MOVE_TIMEOUT)
                 .handle((done, failure) -> (failure == null ? moved : left).incrementAndGet())
                 .thenCompose(count -> moveOn(moves, moved, left));
     }
 
-    private record Move(GroupId group, NodeId from, NodeId to) {}
+    private record Move(TopicPartition name, GroupId group, NodeId from, NodeId to) {
+
+        BrokerException rejected(ErrorCode code, String state) {
+            return new BrokerException(
+                    code, "Broker " + to + " " + state + "; broker " + from + " still leads " + name + ".");
+        }
+    }
 
     /** What is known of a replica that could not be asked. */
     static ReplicaStatus unreachable(NodeId node, Throwable failure) {

@@ -60,8 +60,8 @@ public final class BalanceLeadersCommand extends AdminCommand {
     }
 
     private int plan(Admin admin) {
-        Set<Integer> alive = admin.describeCluster().brokers().stream()
-                .filter(BrokerDescription::alive)
+        Set<Integer> eligible = admin.describeCluster().brokers().stream()
+                .filter(broker -> broker.alive() && !broker.diskFull())
                 .map(BrokerDescription::node)
                 .collect(Collectors.toSet());
         List<String> movable = new ArrayList<>();
@@ -70,7 +70,7 @@ public final class BalanceLeadersCommand extends AdminCommand {
             for (PartitionDescription partition : topic.partitions()) {
                 int preferred = partition.replicas().get(0);
                 if (partition.leader() != preferred) {
-                    (partition.leader() != 0 && alive.contains(preferred) ? movable : stuck)
+                    (partition.leader() != 0 && eligible.contains(preferred) ? movable : stuck)
                             .add(topic.name() + "-" + partition.partition());
                 }
             }

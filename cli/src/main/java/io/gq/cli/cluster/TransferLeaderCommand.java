@@ -54,17 +54,34 @@ public final class TransferLeaderCommand extends AdminCommand {
             throw new UsageException("--partition: " + partition + ", --to: " + to + " (expected: >= 0)");
         }
         if (dryRun.requested()) {
+            Change plan = plan(admin);
             validateAdmin(dry -> dry.transferLeader(new TopicPartition(name, partition), to));
-            return planned(plan(admin));
+            return planned(plan);
         }
-        admin.transferLeader(new TopicPartition(name, partition), to);
+        transfer(admin);
         JsonObject json =
                 JsonObject.of("topic", name).with("partition", partition).with("to", to);
         done(json, "leader of " + name + "-" + partition + ": " + (to == 0 ? "the preferred leader" : "node " + to));
         return ExitCodes.OK;
     }
 
+    /** The call is retried at every broker while the target may still start, so its last error can be a failure to connect. */
+    private void transfer(Admin admin) {
+        try {
+            admin.transferLeader(new TopicPartition(name, partition), to);
+        } catch (GqException e) {
+            if (e.deadlineOver() && e.code() == ErrorCode.BROKER_UNAVAILABLE) {
+                requireTarget(admin);
+            }
+            throw e;
+        }
+    }
+
     private Change plan(Admin admin) {
+        return new Change("make broker " + requireTarget(admin) + " the leader of " + name + "-" + partition);
+    }
+
+    private int requireTarget(Admin admin) {
         PartitionDescription found = Topics.partition(Topics.require(admin, name), partition);
         int node = to == 0 ? found.replicas().get(0) : to;
         if (!found.replicas().contains(node)) {
@@ -75,6 +92,6 @@ public final class TransferLeaderCommand extends AdminCommand {
         if (admin.describeCluster().brokers().stream().noneMatch(broker -> broker.node() == node && broker.alive())) {
             throw new GqException(ErrorCode.BROKER_UNAVAILABLE, "Broker " + node + " is down.");
         }
-        return new Change("make broker " + node + " the leader of " + name + "-" + partition);
+        return node;
     }
 }

@@ -337,7 +337,7 @@ public final class Admin implements AutoCloseable {
                         .build());
     }
 
-    /** Transfers the leadership of every partition to its preferred leader, if that broker is alive. */
+    /** Transfers the leadership of every partition to its preferred leader, if that broker is alive and its disk is not full. */
     public LeaderBalance balanceLeaders() {
         BalanceLeadersResponse answer =
                 plain(AdminGrpc.getBalanceLeadersMethod(), BalanceLeadersRequest.getDefaultInstance());

@@ -77,7 +77,7 @@ record PartitionsResource(Cluster cluster, Operations operations) {
     private record Balance(boolean dryRun, @Nullable Plan approved) {}
 
     /** What the metadata says about a partition. */
-    record Row(String topic, TopicDescription.Partition partition, Set<NodeId> alive) {
+    record Row(String topic, TopicDescription.Partition partition, Set<NodeId> alive, Set<NodeId> diskFull) {
 
         boolean underReplicated() {
             return !alive.containsAll(partition.replicas());
@@ -109,10 +109,14 @@ record PartitionsResource(Cluster cluster, Operations operations) {
                 .filter(BrokerDescription::alive)
                 .map(BrokerDescription::node)
                 .collect(Collectors.toSet());
+        Set<NodeId> diskFull = metadata.brokers().stream()
+                .filter(BrokerDescription::diskFull)
+                .map(BrokerDescription::node)
+                .collect(Collectors.toSet());
         return metadata.topics().stream()
                 .sorted(Comparator.comparing(ClusterService.TopicMetadata::name))
-                .flatMap(topic ->
-                        topic.topic().partitions().stream().map(partition -> new Row(topic.name(), partition, alive)));
+                .flatMap(topic -> topic.topic().partitions().stream()
+                        .map(partition -> new Row(topic.name(), partition, alive, diskFull)));
     }
 
     private CompletableFuture<?> list(Request request) {
@@ -227,6 +231,7 @@ record PartitionsResource(Cluster cluster, Operations operations) {
         Inputs.dryRunOrApproved(body.dryRun(), body.approved());
         List<Move> needed = rows(cluster, principal, List.of())
                 .filter(row -> row.misplaced() && row.alive().contains(row.preferred()))
+                .filter(row -> !row.diskFull().contains(row.preferred()))
                 .map(row -> new Move(
                         row.topic(),
                         row.partition().partition(),

@@ -12,6 +12,8 @@ import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ReadLevel;
+import io.gq.proto.v1.TransferLeaderRequest;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -88,6 +90,22 @@ class MaintenanceTest {
     }
 
     @Test
+    void shouldNotMoveLeadersToAFullDisk() {
+        int preferred = topics.partition("logs", 0).getReplicas(0);
+        String transfer = "transfer-leader logs --partition 0 --timeout 3s --to " + preferred;
+        run(0, "set-config storage.disk_reserve_bytes=1000TB --broker " + preferred);
+        try {
+            await().atMost(PATIENCE).until(() -> topics.leader("logs", 0).node() != preferred);
+            eventually(() -> assertThat(run(10, "balance-leaders --dry-run")).contains("immovable", "logs-0"));
+            eventually(() -> assertThat(run(5, transfer)).contains("Broker " + preferred + " has a full disk"));
+            eventually(() -> assertThat(run(10, "balance-leaders")).contains("moved 0,"));
+        } finally {
+            run(0, "set-config --reset storage.disk_reserve_bytes");
+        }
+        eventually(() -> run(0, transfer));
+    }
+
+    @Test
     void shouldLimitFetchesOnAnOpenConnection() {
         topics.awaitReplicasEqual("logs");
         try (RawClient client = new RawClient(cluster.node(1).address())) {
@@ -135,6 +153,10 @@ class MaintenanceTest {
         eventually(() -> assertThat(total("gq_replica_lag_entries")).isPositive());
         eventually(() ->
                 assertThat(run(10, "doctor")).contains(followers.get(0).address() + " is down", "Under-replicated"));
+        int down = followers.get(0).node();
+        eventually(() -> assertThat(transferError(down)).contains("Broker " + down + " is down", "still leads logs-0"));
+        eventually(() -> assertThat(run(1, "transfer-leader logs --partition 0 --timeout 3s --to " + down))
+                .contains("Broker " + down + " is down"));
 
         followers.get(1).kill();
         eventually(() -> assertThat(run(10, "doctor")).contains("has no quorum", "why-no-leader logs 0"));
@@ -144,6 +166,19 @@ class MaintenanceTest {
 
     private static void eventually(Runnable assertion) {
         await().atMost(PATIENCE).untilAsserted(assertion::run);
+    }
+
+    private static String transferError(int to) {
+        TransferLeaderRequest request = TransferLeaderRequest.newBuilder()
+                .setTopic("logs")
+                .setToNode(to)
+                .build();
+        try (RawClient client = new RawClient(topics.leader("logs", 0).address())) {
+            client.admin().transferLeader(request);
+            return "";
+        } catch (StatusRuntimeException e) {
+            return e.getMessage();
+        }
     }
 
     private static String produceError() {
