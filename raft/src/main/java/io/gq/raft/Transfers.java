@@ -24,7 +24,8 @@ final class Transfers {
     /** Returns the same transfer, which fails if the group closes first. */
     CompletableFuture<Void> watch(CompletableFuture<Void> transfer) {
         pending.add(transfer);
-        CompletableFuture<?> unused = transfer.whenComplete((done, failure) -> pending.remove(transfer));
+        CompletableFuture<?> unused =
+                transfer.whenComplete((done, failure) -> pending.removeIf(CompletableFuture::isDone));
         if (closed) {
             close();
         }
