@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.impl.PooledDivision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,10 +106,7 @@ final class GroupFencingTest {
     /** Nobody holds its broker for dead, and by themselves the followers would stand after five minutes. */
     @Test
     void shouldAskForAnElectionWhenALeaderIsFenced() throws Exception {
-        RaftConfig patient = TestCluster.quickConfig()
-                .withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6))
-                .withFirstElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6));
-        try (TestCluster cluster = new TestCluster(directory, patient, 3)) {
+        try (TestCluster cluster = new TestCluster(directory, TestCluster.patientConfig(), 3)) {
             GroupId group = cluster.create();
             TestCluster.Host leader = cluster.host(1);
             await().until(() -> leader.group(group).startElection());
@@ -129,17 +127,16 @@ final class GroupFencingTest {
     /** A broker hands its groups over one at a time, so a transfer that waited for its timeout would delay all the others. */
     @Test
     void shouldFailALeadershipTransferWhenItsGroupIsFenced() throws Exception {
-        RaftConfig patient = TestCluster.quickConfig()
-                .withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6))
-                .withFirstElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6));
-        try (TestCluster cluster = new TestCluster(directory, patient, 3)) {
+        try (TestCluster cluster = new TestCluster(directory, TestCluster.patientConfig(), 3)) {
             GroupId group = cluster.create();
             TestCluster.Host leader = cluster.lead(group, 1);
             cluster.host(2).stop();
             cluster.host(3).raft.hosted(group).orElseThrow().gate().close("cut off");
             CompletableFuture<?> unused = leader.group(group).propose(ToyMachine.bytes("a"), null);
-            CompletableFuture<Void> transfer =
-                    leader.group(group).transferLeadership(cluster.host(2).self.node(), Duration.ofHours(1));
+            CompletableFuture<Void> transfer = PooledDivision.inPlace(
+                    leader.raft.hosted(group).orElseThrow().division(),
+                    () -> leader.group(group)
+                            .transferLeadership(cluster.host(2).self.node(), Duration.ofHours(1)));
             assertThat(transfer).isNotDone();
 
             leader.raft.storageFailed(group, new IOException("no room"));

@@ -225,10 +225,7 @@ final class RatisGroupTest {
     /** Ratis starts no timer for a transfer whose request to the target has already failed. Running its tasks in place forces that order. */
     @Test
     void shouldAcceptWritesAfterATransferThatFailsImmediately() throws Exception {
-        RaftConfig patient = TestCluster.quickConfig()
-                .withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6))
-                .withFirstElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6));
-        try (TestCluster cluster = new TestCluster(directory, patient, 3)) {
+        try (TestCluster cluster = new TestCluster(directory, TestCluster.patientConfig(), 3)) {
             GroupId group = cluster.create();
             RatisGroup leader = cluster.lead(group, 1).group(group);
             cluster.write(group, "a");

@@ -71,6 +71,13 @@ public final class TestCluster implements AutoCloseable {
                 .withEntryBytesMax(256 << 10);
     }
 
+    /** No election timer fires during a test. */
+    static RaftConfig patientConfig() {
+        return quickConfig()
+                .withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6))
+                .withFirstElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6));
+    }
+
     /** Makes a machine whose files lie in the directory. */
     interface MachineMaker {
         StateMachine make(Host host, GroupId group, Path machineDirectory) throws IOException;
