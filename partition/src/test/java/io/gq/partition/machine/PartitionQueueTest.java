@@ -7,6 +7,7 @@ import static io.gq.partition.machine.DirectQueue.range;
 import static io.gq.partition.machine.DirectQueue.settlement;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.ErrorCode;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
@@ -23,6 +24,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ParameterizedClass(name = "level {0}")
@@ -144,6 +147,34 @@ class PartitionQueueTest {
         assertThat(queue.settle(List.of(unreceived)).join()).containsExactly(List.of());
         direct.acknowledge(again);
         direct.acknowledge(kept);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNRECEIVED", "UNRECEIVED_AFTER"})
+    void shouldReleaseAnUnreceivedLeaseThatIsStillInDoubt(Settlement.Kind kind) {
+        direct.append(1, 1);
+        group.applyAtOnce = false;
+        group.loseNextAnswer = ErrorCode.OUTCOME_UNKNOWN;
+        assertThat(queue.lease(new LeaseRequest("ann", 77, 1, 1 << 20, Set.of(), Set.of(), false)))
+                .isCompletedExceptionally();
+
+        var released = queue.settle(List.of(settlement(kind, new OffsetRange(0, 1), 77, "")));
+        while (!group.unapplied.isEmpty()) {
+            group.applyNext();
+        }
+        group.applyAtOnce = true;
+
+        assertThat(released).isCompletedWithValue(List.of(List.of()));
+        assertThat(offsets(direct.lease("bob", 1))).containsExactly(0L);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNRECEIVED", "UNRECEIVED_AFTER"})
+    void shouldNotConfirmAReleaseAfterLosingTheLeadership(Settlement.Kind kind) {
+        group.refuseNext = ErrorCode.NOT_LEADER;
+
+        assertThat(queue.settle(List.of(settlement(kind, new OffsetRange(0, 1), 77, ""))))
+                .isCompletedExceptionally();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.gq.partition.machine;
 
+import static io.gq.partition.machine.DelayedPartition.assertFails;
 import static io.gq.partition.machine.DirectJobs.JOBS;
 import static io.gq.partition.machine.DirectJobs.job;
 import static io.gq.partition.machine.DirectQueue.POLICY;
@@ -7,6 +8,7 @@ import static io.gq.partition.machine.DirectQueue.letter;
 import static io.gq.partition.machine.DirectQueue.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.ErrorCode;
 import io.gq.core.QueueId;
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
@@ -130,6 +132,13 @@ class QueueOperationsTest {
         direct.acknowledge(leased);
         long next = jobs.enqueue(job("next")).baseOffset();
         assertThat(offsets(direct.lease("worker", 100))).containsExactly(next);
+    }
+
+    @Test
+    void shouldNotConfirmAPurgeAfterLosingTheLeadership() {
+        direct.group.refuseNext = ErrorCode.NOT_LEADER;
+
+        assertFails(direct.queue.purge(), ErrorCode.NOT_LEADER);
     }
 
     @Test

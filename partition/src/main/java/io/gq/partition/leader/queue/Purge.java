@@ -54,6 +54,7 @@ final class Purge {
         }
         long to = draft.view().head().backlogEnd(end);
         if (next >= to) {
+            draft.add(new QueueStep.Tick()); // a replaced leader must not report the queue as empty
             return result -> true;
         }
         // A backfill runs no jobs of its own, and its backlog may be far too long to read.

@@ -232,14 +232,14 @@ public final class QueueLeader {
         Need need = need(settlements, deferrable);
         List<CompletableFuture<List<SettleTask.Rejected>>> parts = new ArrayList<>();
         SettleTask.of(settlements).forEach(task -> parts.add(pipeline.submit(task, need)));
+        CompletableFuture<Void> settled = CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
         for (Settlement settlement : settlements) {
             if (settlement.kind() == Settlement.Kind.UNRECEIVED_AFTER) {
-                parts.add(new UnreceivedTask(settlement.token(), settlement.from())
-                        .run(pipeline)
-                        .thenApply(done -> List.of()));
+                settled = settled.thenCompose(
+                        applied -> new UnreceivedTask(settlement.token(), settlement.from()).run(pipeline));
             }
         }
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenApply(done -> {
+        return settled.thenApply(done -> {
             List<List<OffsetRange>> rejected = new ArrayList<>();
             settlements.forEach(settlement -> rejected.add(new ArrayList<>()));
             parts.forEach(part -> part.join()

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Turns settlements into steps, and responds with the offsets of each that the worker no longer held. */
 final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
@@ -86,15 +85,12 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
     public Function<QueueResult, List<Rejected>> draft(EntryDraft draft) {
         int[] steps = new int[pieces.size()];
         for (int i = 0; i < steps.length; i++) {
-            QueueStep step = step(pieces.get(i), draft);
-            steps[i] = step == null ? -1 : draft.add(step);
+            steps[i] = draft.add(step(pieces.get(i), draft));
         }
         return result -> {
             List<Rejected> rejected = new ArrayList<>();
             for (int i = 0; i < steps.length; i++) {
-                for (OffsetRange range : steps[i] < 0
-                        ? List.<OffsetRange>of()
-                        : result.rejected().get(steps[i])) {
+                for (OffsetRange range : result.rejected().get(steps[i])) {
                     rejected.add(new Rejected(pieces.get(i).index(), range));
                 }
             }
@@ -102,7 +98,7 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
         };
     }
 
-    private static @Nullable QueueStep step(Piece piece, EntryDraft draft) {
+    private static QueueStep step(Piece piece, EntryDraft draft) {
         Settlement.Kind kind = piece.settlement().kind();
         OffsetRange offsets = piece.offsets();
         long token = piece.settlement().token();
@@ -132,9 +128,10 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
             case REJECT -> new QueueStep.Bury(offsets, token, text);
             case CANCEL -> new QueueStep.Cancel(offsets);
             case RUN_NOW -> new QueueStep.RunNow(offsets);
-            case UNRECEIVED ->
-                draft.view().leasesOfCall(token, 1).isEmpty() ? null : new QueueStep.ReleaseCall(token, draft.nowMs);
-            case UNRECEIVED_AFTER -> null; // an UnreceivedTask adds its steps
+            // Logged even if the draft shows no such lease: the entry that grants it may be in doubt.
+            case UNRECEIVED -> new QueueStep.ReleaseCall(token, draft.nowMs);
+            // Once this is applied, so is every earlier grant, and an UnreceivedTask can find them.
+            case UNRECEIVED_AFTER -> new QueueStep.Tick();
         };
     }
 }

@@ -22,7 +22,7 @@ record UnreceivedTask(long call, long lastToken) implements QueueTask<Boolean> {
     public Function<QueueResult, Boolean> draft(EntryDraft draft) {
         // The leases of this draft have no token yet; the stream releases them itself once it has ended.
         List<Lease> lost = draft.queue
-                .read(queue -> queue.leasesOfCall(call, Integer.MAX_VALUE).stream()
+                .read(queue -> queue.leasesOfCall(call).stream()
                         .filter(lease -> lease.token() > lastToken)
                         .limit(LEASES_MAX)
                         .toList())

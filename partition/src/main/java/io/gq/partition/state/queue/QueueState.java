@@ -102,8 +102,8 @@ final class QueueState implements QueueView {
     }
 
     @Override
-    public List<Lease> leasesOfCall(long call, int max) {
-        return leases.ofCall(call, max);
+    public List<Lease> leasesOfCall(long call) {
+        return leases.ofCall(call, Integer.MAX_VALUE);
     }
 
     @Override

@@ -23,8 +23,8 @@ public interface QueueView {
     /** The first {@code max} in offset order. */
     List<Lease> leasesOfWorker(String worker, int max);
 
-    /** The first {@code max} in offset order. */
-    List<Lease> leasesOfCall(long call, int max);
+    /** In offset order. */
+    List<Lease> leasesOfCall(long call);
 
     /** The earliest end of a lease; {@code Long.MAX_VALUE} if there is none. */
     long firstExpiryMs();
