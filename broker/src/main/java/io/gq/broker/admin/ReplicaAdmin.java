@@ -25,7 +25,9 @@ import io.gq.proto.v1.TransferLeaderRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -76,12 +78,15 @@ public final class ReplicaAdmin {
     public CompletableFuture<List<ReplicaStatus>> describe(
             TopicDescription topic, List<Integer> partitions, boolean withDigest) {
         List<CompletableFuture<ReplicaStatus>> asked = new ArrayList<>();
+        Map<NodeId, ReplicaSurvey> surveys = new HashMap<>();
         for (TopicDescription.Partition partition : topic.partitions()) {
             if (!partitions.isEmpty() && !partitions.contains(partition.partition())) {
                 continue;
             }
             for (NodeId node : partition.replicas()) {
-                asked.add(replicas.describe(node, partition.group(), withDigest)
+                ReplicaSurvey survey = surveys.computeIfAbsent(
+                        node, first -> new ReplicaSurvey(group -> replicas.describe(node, group, withDigest)));
+                asked.add(survey.add(partition.group())
                         .exceptionally(failure -> unreachable(node, failure))
                         .thenApply(status -> status.toBuilder()
                                 .setPartition(partition.partition())
@@ -89,6 +94,7 @@ public final class ReplicaAdmin {
                                 .build()));
             }
         }
+        surveys.values().forEach(ReplicaSurvey::start);
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
                 .thenApply(done -> asked.stream().map(CompletableFuture::join).toList());
     }
@@ -220,7 +226,7 @@ public final class ReplicaAdmin {
                 .build();
     }
 
-    private static boolean silent(ErrorCode code) {
+    static boolean silent(ErrorCode code) {
         return code == ErrorCode.BROKER_UNAVAILABLE || code == ErrorCode.TIMEOUT;
     }
 }
