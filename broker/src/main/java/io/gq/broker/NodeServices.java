@@ -304,7 +304,8 @@ final class NodeServices {
                         state::heardLately,
                         load::diskFull,
                         config.shutdown().transferTimeout(),
-                        mode),
+                        mode,
+                        runtime.nanoClock()),
                 new PartitionRecovery(router, changes, this::controllerGroup, state.leaders(), replicas),
                 new PartitionVerification(router, replicas, runtime.random()),
                 new UpgradeFinalization(

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /** Asks the replicas of a topic how they are, and moves leaders. Safe for use by many threads. */
@@ -48,6 +49,7 @@ public final class ReplicaAdmin {
     private final Predicate<NodeId> diskFull;
     private final Duration transferTimeout;
     private final RunMode mode;
+    private final LongSupplier nanoClock;
 
     /** @param alive whether a node was heard of lately; this node always was */
     public ReplicaAdmin(
@@ -58,7 +60,8 @@ public final class ReplicaAdmin {
             Predicate<NodeId> alive,
             Predicate<NodeId> diskFull,
             Duration transferTimeout,
-            RunMode mode) {
+            RunMode mode,
+            LongSupplier nanoClock) {
         this.images = images;
         this.router = router;
         this.leaders = leaders;
@@ -67,6 +70,7 @@ public final class ReplicaAdmin {
         this.diskFull = diskFull;
         this.transferTimeout = transferTimeout;
         this.mode = mode;
+        this.nanoClock = nanoClock;
     }
 
     /**
@@ -85,7 +89,8 @@ public final class ReplicaAdmin {
             }
             for (NodeId node : partition.replicas()) {
                 ReplicaSurvey survey = surveys.computeIfAbsent(
-                        node, first -> new ReplicaSurvey(group -> replicas.describe(node, group, withDigest)));
+                        node,
+                        first -> new ReplicaSurvey(group -> replicas.describe(node, group, withDigest), nanoClock));
                 asked.add(survey.add(partition.group())
                         .exceptionally(failure -> unreachable(node, failure))
                         .thenApply(status -> status.toBuilder()
@@ -226,7 +231,7 @@ public final class ReplicaAdmin {
                 .build();
     }
 
-    static boolean silent(ErrorCode code) {
+    private static boolean silent(ErrorCode code) {
         return code == ErrorCode.BROKER_UNAVAILABLE || code == ErrorCode.TIMEOUT;
     }
 }

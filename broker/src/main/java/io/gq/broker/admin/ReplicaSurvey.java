@@ -1,14 +1,15 @@
 package io.gq.broker.admin;
 
-import io.gq.broker.wire.ErrorMapping;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.proto.v1.ReplicaStatus;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongSupplier;
 
 /**
  * Asks one broker for the status of many replicas, a few at a time. Thousands of calls at once would delay the heartbeats that share
@@ -18,17 +19,20 @@ final class ReplicaSurvey {
 
     static final int CALLS_MAX = 16;
 
+    /** No call starts later than this. It is also a call's timeout, so a silent broker costs only one. */
+    static final Duration TIME_MAX = Duration.ofSeconds(10);
+
     private record Question(GroupId group, CompletableFuture<ReplicaStatus> status) {}
 
     private final Function<GroupId, CompletableFuture<ReplicaStatus>> call;
     private final Queue<Question> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicLong responses = new AtomicLong();
+    private final LongSupplier nanoClock;
+    private final long startNanos;
 
-    /** Fails the remaining questions, so that a silent broker costs one timeout instead of one for every few replicas. */
-    private volatile @Nullable Throwable silence;
-
-    ReplicaSurvey(Function<GroupId, CompletableFuture<ReplicaStatus>> call) {
+    ReplicaSurvey(Function<GroupId, CompletableFuture<ReplicaStatus>> call, LongSupplier nanoClock) {
         this.call = call;
+        this.nanoClock = nanoClock;
+        this.startNanos = nanoClock.getAsLong();
     }
 
     /** Must be called before {@link #start}. */
@@ -56,20 +60,13 @@ final class ReplicaSurvey {
     }
 
     private CompletableFuture<?> ask(Question question) {
-        Throwable known = silence;
-        if (known != null) {
-            question.status().completeExceptionally(known);
+        if (nanoClock.getAsLong() - startNanos >= TIME_MAX.toNanos()) {
+            question.status()
+                    .completeExceptionally(new BrokerException(
+                            ErrorCode.TIMEOUT, "The broker did not describe all of its replicas in time."));
             return question.status();
         }
-        long responsesBefore = responses.get();
         return call.apply(question.group()).whenComplete((status, failure) -> {
-            if (failure == null
-                    || !ReplicaAdmin.silent(
-                            ErrorMapping.toBrokerException(failure).code())) {
-                responses.incrementAndGet();
-            } else if (responses.get() == responsesBefore) { // otherwise only this replica is slow
-                silence = failure;
-            }
             if (failure == null) {
                 question.status().complete(status);
             } else {

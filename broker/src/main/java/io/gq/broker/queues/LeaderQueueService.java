@@ -111,8 +111,7 @@ final class LeaderQueueService implements QueueService {
         QueueChecks.lease(request);
         QueueId id = id(queue);
         LeaseCall call = new LeaseCall(request, () -> candidates(id), queues.nextTurn(id), env.metrics());
-        // The call listens only to the partitions that are open at its start; the worker's next one will see later
-        // ones.
+        // The call does not listen to partitions that open after its start; the worker's next one will.
         call.onDone(queues.onOpened(id, () -> call.expire(env.scheduler())));
         CompletableFuture<Lease> response = call.start(env.scheduler(), waitMax);
         call.onDone(workers.polling(id, request));

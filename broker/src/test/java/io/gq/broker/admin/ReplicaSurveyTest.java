@@ -23,14 +23,17 @@ class ReplicaSurveyTest {
 
     private final Deque<CompletableFuture<ReplicaStatus>> calls = new ArrayDeque<>();
     private boolean failsImmediately;
+    private long nowNanos;
 
-    private final ReplicaSurvey survey = new ReplicaSurvey(group -> {
-        if (failsImmediately) {
-            return CompletableFuture.failedFuture(new BrokerException(ErrorCode.UNKNOWN_BROKER, "No address."));
-        }
-        calls.add(new CompletableFuture<>());
-        return calls.getLast();
-    });
+    private final ReplicaSurvey survey = new ReplicaSurvey(
+            group -> {
+                if (failsImmediately) {
+                    return CompletableFuture.failedFuture(new BrokerException(ErrorCode.UNKNOWN_BROKER, "No address."));
+                }
+                calls.add(new CompletableFuture<>());
+                return calls.getLast();
+            },
+            () -> nowNanos);
 
     private final List<CompletableFuture<ReplicaStatus>> statuses = IntStream.range(0, REPLICAS)
             .mapToObj(replica -> survey.add(GroupId.parse(new UUID(1, replica).toString())))
@@ -55,17 +58,17 @@ class ReplicaSurveyTest {
 
     @Test
     void shouldWaitForASilentBrokerOnlyOnce() {
+        calls.remove().complete(STATUS);
+        nowNanos += ReplicaSurvey.TIME_MAX.toNanos();
         List.copyOf(calls).forEach(call -> call.completeExceptionally(TIMEOUT));
 
         assertThat(calls).hasSize(ReplicaSurvey.CALLS_MAX);
-        assertThat(statuses).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(statuses.subList(1, REPLICAS)).allMatch(CompletableFuture::isCompletedExceptionally);
     }
 
     @Test
-    void shouldKeepAskingIfOnlyOneReplicaIsSlow() {
-        CompletableFuture<ReplicaStatus> slow = calls.remove();
-        calls.remove().complete(STATUS);
-        slow.completeExceptionally(TIMEOUT);
+    void shouldKeepAskingAfterOneReplicaHasFailed() {
+        calls.remove().completeExceptionally(new BrokerException(ErrorCode.NOT_READY, "Not open."));
         while (!calls.isEmpty()) {
             calls.remove().complete(STATUS);
         }

@@ -1,5 +1,6 @@
 package io.gq.partition.machine;
 
+import static io.gq.partition.machine.DelayedPartition.assertFails;
 import static io.gq.partition.machine.DirectQueue.POLICY;
 import static io.gq.partition.machine.DirectQueue.copies;
 import static io.gq.partition.machine.DirectQueue.offsets;
@@ -175,6 +176,23 @@ class PartitionQueueTest {
 
         assertThat(queue.settle(List.of(settlement(kind, new OffsetRange(0, 1), 77, ""))))
                 .isCompletedExceptionally();
+    }
+
+    @Test
+    void shouldReportAnUnknownOutcomeIfAStreamsReleaseFailsAfterItsAcknowledgements() {
+        direct.append(1, 2);
+        Leased leased = queue.lease(new LeaseRequest("ann", 77, 2, 1 << 20, Set.of(), Set.of(), false))
+                .join()
+                .get(0);
+        group.applyAtOnce = false;
+        var settled = queue.settle(List.of(
+                settlement(Settlement.Kind.ACKNOWLEDGE, new OffsetRange(0, 1), leased.token(), ""),
+                settlement(Settlement.Kind.UNRECEIVED_AFTER, new OffsetRange(0, 1), 77, "")));
+
+        group.refuseNext = ErrorCode.NOT_LEADER;
+        group.applyNext();
+
+        assertFails(settled, ErrorCode.OUTCOME_UNKNOWN);
     }
 
     @Test

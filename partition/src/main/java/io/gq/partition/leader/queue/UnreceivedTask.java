@@ -1,5 +1,7 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.partition.state.queue.Lease;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueResult;
@@ -13,8 +15,15 @@ record UnreceivedTask(long call, long lastToken) implements QueueTask<Boolean> {
 
     private static final int LEASES_MAX = 1_000;
 
+    /** Runs after the request's other settlements have been applied, so a failure must not claim that the request had no effect. */
     CompletableFuture<Void> run(EntryPipeline pipeline) {
         return pipeline.submit(this)
+                .exceptionally(failure -> {
+                    throw new BrokerException(
+                            ErrorCode.OUTCOME_UNKNOWN,
+                            "The stream's leases may not have been released; repeat the request.",
+                            failure);
+                })
                 .thenCompose(more -> more ? run(pipeline) : CompletableFuture.completedFuture(null));
     }
 
