@@ -375,12 +375,12 @@ final class QueueWorkload extends PartitionWorkload {
                         }));
             }
             case 3, 4 -> {
-                if (held.isEmpty()) {
+                if (!held.isEmpty()) {
+                    settle(queue, held.remove(random.nextInt(held.size())), random);
+                } else if (random.nextInt(20) == 0) { // rarely, because its entry keeps leases out of appends
                     Settlement unreceived =
                             settlement(Settlement.Kind.UNRECEIVED, new OffsetRange(0, 1), 1 + random.nextInt(500), "");
                     var unused = queue.settle(List.of(unreceived)).exceptionally(failure -> List.of());
-                } else {
-                    settle(queue, held.remove(random.nextInt(held.size())), random);
                 }
             }
             default -> {
