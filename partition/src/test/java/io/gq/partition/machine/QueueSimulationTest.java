@@ -52,7 +52,7 @@ class QueueSimulationTest {
         int[] sums = new int[2];
         Seeds.check(SEEDS, seeds -> {
             QueueWorkload workload = new QueueWorkload(policy, levels).streaming();
-            new SimulatedGroup(seeds.seed(), 3, workload).run(1500);
+            new SimulatedGroup(seeds.seed(), 3, workload).run(4500);
             sums[0] += workload.leasedOnAppend();
             sums[1] += workload.disclaimed();
         });

@@ -398,7 +398,7 @@ final class QueueWorkload extends PartitionWorkload {
     private void stream(Replica replica, RandomGenerator random) {
         if (replica.stream == null) {
             replica.stream = new Stream(replica);
-        } else if (random.nextInt(20) == 0) {
+        } else if (random.nextInt(100) == 0) { // rarely, because the release keeps leases out of appends
             replica.stream.breakOff();
             replica.stream = null;
         } else {
