@@ -19,7 +19,6 @@ class ReplicaSurveyTest {
 
     private static final int REPLICAS = 20_000;
     private static final ReplicaStatus STATUS = ReplicaStatus.getDefaultInstance();
-    private static final BrokerException TIMEOUT = new BrokerException(ErrorCode.TIMEOUT, "No response.");
 
     private final Deque<CompletableFuture<ReplicaStatus>> calls = new ArrayDeque<>();
     private boolean failsImmediately;
@@ -60,7 +59,8 @@ class ReplicaSurveyTest {
     void shouldWaitForASilentBrokerOnlyOnce() {
         calls.remove().complete(STATUS);
         nowNanos += ReplicaSurvey.TIME_MAX.toNanos();
-        List.copyOf(calls).forEach(call -> call.completeExceptionally(TIMEOUT));
+        BrokerException timeout = new BrokerException(ErrorCode.TIMEOUT, "No response.");
+        List.copyOf(calls).forEach(call -> call.completeExceptionally(timeout));
 
         assertThat(calls).hasSize(ReplicaSurvey.CALLS_MAX);
         assertThat(statuses.subList(1, REPLICAS)).allMatch(CompletableFuture::isCompletedExceptionally);
