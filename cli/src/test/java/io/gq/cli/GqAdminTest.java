@@ -32,6 +32,16 @@ class GqAdminTest {
     }
 
     @Test
+    void shouldNotWaitForReplicasToShowAnExistingTopic() {
+        cluster.createTopic("logs", 1);
+
+        assertThat(cli.admin("create-topic", "logs", "--if-not-exists"))
+                .as(cli::errText)
+                .isZero();
+        assertThat(cluster.replicasQueried()).isZero();
+    }
+
+    @Test
     void shouldMakeShowChangeAndDeleteTopic() {
         assertThat(cli.admin(
                         "create-topic",

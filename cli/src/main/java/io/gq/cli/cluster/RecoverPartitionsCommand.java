@@ -121,8 +121,7 @@ public final class RecoverPartitionsCommand extends AdminCommand {
         if (partition != ALL) {
             return List.of(new TopicPartition(topic, partition));
         }
-        List<TopicPartition> leaderless =
-                leaderless(admin.describeTopic(topic, List.of(0)).topic());
+        List<TopicPartition> leaderless = leaderless(admin.topic(topic));
         // where there is none, the cluster says what is wrong with the wish
         return leaderless.isEmpty() ? List.of(new TopicPartition(topic, 0)) : leaderless;
     }

@@ -94,9 +94,7 @@ public final class VerifyCommand extends AdminCommand {
     }
 
     private List<TopicPartition> wanted(Admin admin) {
-        List<TopicDescription> topics = topic.isEmpty()
-                ? Topics.includingInternal(admin)
-                : List.of(admin.describeTopic(topic, List.of(0)).topic());
+        List<TopicDescription> topics = topic.isEmpty() ? Topics.includingInternal(admin) : List.of(admin.topic(topic));
         List<TopicPartition> wanted = new ArrayList<>();
         for (TopicDescription found : topics) {
             for (PartitionDescription p : found.partitions()) {

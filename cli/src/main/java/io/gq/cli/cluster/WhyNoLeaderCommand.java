@@ -7,6 +7,7 @@ import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
+import io.gq.cli.support.Topics;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.PartitionDescription;
@@ -38,7 +39,7 @@ public final class WhyNoLeaderCommand extends AdminCommand {
     int partition;
 
     public WhyNoLeaderCommand(Terminal terminal) {
-        super(terminal);
+        super(terminal, Topics.REPLICAS_TIMEOUT);
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class GqTarget implements DrillTarget {
 
     @Override
     public Map<Integer, Integer> leaders(String topic) {
-        return admin.describeTopic(topic, List.of(0)).topic().partitions().stream()
+        return admin.topic(topic).partitions().stream()
                 .collect(Collectors.toMap(PartitionDescription::partition, PartitionDescription::leader));
     }
 

@@ -113,12 +113,7 @@ abstract class MoveCommand extends AdminCommand {
         for (int check = 0; check < OUTCOME_CHECKS && !left.isEmpty(); check++) {
             pace.await();
             Map<String, TopicDescription> topics = new HashMap<>();
-            left.removeIf(partition -> topics
-                    .computeIfAbsent(
-                            partition.topic(),
-                            name -> admin.describeTopic(name, List.of(0)).topic())
-                    .partitions()
-                    .stream()
+            left.removeIf(partition -> topics.computeIfAbsent(partition.topic(), admin::topic).partitions().stream()
                     .anyMatch(found -> found.partition() == partition.partition()
                             && found.replicas().equals(targets.get(partition))));
         }

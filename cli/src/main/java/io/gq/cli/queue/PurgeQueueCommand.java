@@ -11,6 +11,7 @@ import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
+import io.gq.client.queue.PurgeCount;
 import io.gq.client.queue.QueueDescription;
 import io.gq.client.queue.Queues;
 import java.time.Duration;
@@ -54,9 +55,11 @@ public final class PurgeQueueCommand extends ClientCommand {
         }
         confirmation.require(terminal, () -> change(queues));
 
-        long purged = queues.purge(name);
-        JsonObject json = JsonObject.of("queue", name).with("purged", purged);
-        done(json, "purged: " + Amounts.count(purged, "record") + " from " + name);
+        PurgeCount purged = queues.purgeAndCount(name);
+        JsonObject json =
+                JsonObject.of("queue", name).with("purged", purged.records()).with("exact", purged.exact());
+        String records = (purged.exact() ? "" : "at least ") + Amounts.count(purged.records(), "record");
+        done(json, "purged: " + records + " from " + name);
         return ExitCodes.OK;
     }
 

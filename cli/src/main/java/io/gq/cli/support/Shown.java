@@ -86,6 +86,8 @@ public final class Shown {
                         .orElse(null);
                 if (replica == null) {
                     table.row(p.partition(), node, "NO ANSWER", "-", "-", "-", "-", "-", "");
+                } else if (!replica.reachable()) {
+                    table.row(p.partition(), node, replica.role(), "-", "-", "-", "-", "-", replica.error());
                 } else {
                     table.row(
                             p.partition(),

@@ -7,6 +7,7 @@ import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.TopicDescription;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,9 @@ import java.util.Optional;
 
 /** Look-ups of topics that commands share. */
 public final class Topics {
+
+    /** The default timeout for querying replicas. It exceeds the 20 s for which a broker may wait for them. */
+    public static final Duration REPLICAS_TIMEOUT = Duration.ofSeconds(30);
 
     private static final int PREFIX_MAX = 200;
 
@@ -30,7 +34,7 @@ public final class Topics {
     public static List<TopicDescription> includingInternal(Admin admin) {
         List<TopicDescription> topics = new ArrayList<>(admin.listTopics());
         try {
-            topics.add(admin.describeTopic(CoordinatorTopic.NAME, List.of(0)).topic());
+            topics.add(admin.topic(CoordinatorTopic.NAME));
         } catch (GqException e) {
             if (e.code() != ErrorCode.UNKNOWN_TOPIC && e.code() != ErrorCode.UNAUTHORIZED) {
                 throw e;
@@ -40,8 +44,7 @@ public final class Topics {
     }
 
     public static TopicDescription require(Admin admin, String name) {
-        return find(admin, name)
-                .orElseGet(() -> admin.describeTopic(name, List.of(0)).topic());
+        return find(admin, name).orElseGet(() -> admin.topic(name));
     }
 
     public static PartitionDescription partition(TopicDescription topic, int number) {

@@ -13,7 +13,6 @@ import io.gq.client.admin.NewTopic;
 import io.gq.client.admin.TopicDescription;
 import io.gq.core.ErrorCode;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,7 +77,7 @@ public final class CreateTopicCommand extends AdminCommand {
             if (!ifNotExists || e.code() != ErrorCode.TOPIC_EXISTS) {
                 throw e;
             }
-            made = admin.describeTopic(name, List.of(0)).topic();
+            made = admin.topic(name);
             note = "already exists, unchanged: ";
         }
         reply(Shown.json(made), note + Shown.text(made, config.keySet()));

@@ -129,7 +129,7 @@ public final class DeleteRecordsCommand extends ClientCommand {
     private Map<TopicPartition, OptionalLong> ends(GqClient client, Duration limit) {
         List<TopicPartition> partitions = partition != null
                 ? List.of(new TopicPartition(topic, partition))
-                : client.admin().within(limit).describeTopic(topic, List.of(0)).topic().partitions().stream()
+                : client.admin().within(limit).topic(topic).partitions().stream()
                         .map(each -> new TopicPartition(topic, each.partition()))
                         .toList();
         Map<TopicPartition, OptionalLong> ends = new TreeMap<>();

@@ -7,6 +7,7 @@ import io.gq.cli.support.DryRunOption;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
+import io.gq.cli.support.Topics;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
@@ -46,7 +47,7 @@ public final class DeleteTopicCommand extends ClientCommand {
     Confirmation confirmation = new Confirmation();
 
     public DeleteTopicCommand(Terminal terminal) {
-        super(terminal);
+        super(terminal, Topics.REPLICAS_TIMEOUT);
     }
 
     @Override

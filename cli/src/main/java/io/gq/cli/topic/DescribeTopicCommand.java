@@ -6,6 +6,7 @@ import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Shown;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
+import io.gq.cli.support.Topics;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.TopicDetails;
 import picocli.CommandLine.Command;
@@ -24,7 +25,7 @@ public final class DescribeTopicCommand extends AdminCommand {
     String name = "";
 
     public DescribeTopicCommand(Terminal terminal) {
-        super(terminal);
+        super(terminal, Topics.REPLICAS_TIMEOUT);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.gq.cli.support.Shown;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
+import io.gq.cli.support.Topics;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.TopicDescription;
 import java.util.ArrayList;
@@ -26,7 +27,8 @@ public final class ListTopicsCommand extends AdminCommand {
 
     @Option(
             names = "--size",
-            description = "Also show each topic's records and bytes, counting one replica. Sends a request per topic.")
+            description =
+                    "Also show each topic's records and bytes, counting one replica. Sends a request per topic, with a default timeout of 30s.")
     boolean size;
 
     public ListTopicsCommand(Terminal terminal) {
@@ -57,7 +59,8 @@ public final class ListTopicsCommand extends AdminCommand {
                     new ArrayList<>(List.of(topic.name(), topic.partitions().size(), replicas, leaderless));
             Map<String, Object> one = Shown.json(topic);
             if (size) {
-                TopicSize held = TopicSize.of(admin.describeTopic(topic.name()));
+                Admin patient = admin.within(common.timeout(Topics.REPLICAS_TIMEOUT));
+                TopicSize held = TopicSize.of(patient.describeTopic(topic.name()));
                 row.addAll(List.of(held.records(), held.bytes()));
                 one.put("records", held.records());
                 one.put("bytes", held.bytes());

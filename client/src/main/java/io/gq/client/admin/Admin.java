@@ -45,6 +45,9 @@ public final class Admin implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** Selects no replica, whereas an empty list of partitions selects all. */
+    private static final int NO_PARTITION = -1;
+
     private final ClientRuntime runtime;
     private final Duration timeout;
 
@@ -152,12 +155,17 @@ public final class Admin implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns a topic's metadata. Unlike {@link #describeTopic(String)}, it waits for no replica. */
+    public TopicDescription topic(String name) {
+        return describeTopic(name, List.of(NO_PARTITION)).topic();
+    }
+
     public TopicDetails describeTopic(String name) {
         return describeTopic(name, List.of());
     }
 
     /**
-     * Returns a topic's metadata and the status of its replicas.
+     * Returns a topic's metadata and the status of its replicas. An unresponsive broker delays it by up to 20 s.
      *
      * @param partitions the partitions whose replicas to query, or empty for all
      */

@@ -22,6 +22,8 @@ final class Descriptions {
     private Descriptions() {}
 
     static ReplicaDescription replica(ReplicaStatus status) {
+        // A broker leaves the numbers at 0 for a replica that it could not query.
+        boolean unknown = status.getTerm() == 0 && !status.getError().isEmpty() && status.getHighWatermark() == 0;
         return new ReplicaDescription(
                 status.getNodeId(),
                 status.getPartition(),
@@ -30,7 +32,7 @@ final class Descriptions {
                 status.getLastIndex(),
                 status.getCommitIndex(),
                 status.getLogStartOffset(),
-                status.getHighWatermark(),
+                unknown ? -1 : status.getHighWatermark(),
                 status.getLogEndOffset(),
                 status.getBytes(),
                 status.getDigest(),

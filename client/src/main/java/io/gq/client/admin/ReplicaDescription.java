@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param role LEADER, FOLLOWER, CANDIDATE, LEARNER, CLOSED, DAMAGED or REBUILDING; DISTRUSTED if it is corrupt or may
  *     have lost unsynced records and is waiting to rejoin; UNREACHABLE if its broker did not respond
  * @param logStartOffset the first retained offset
- * @param highWatermark the end of the committed records, exclusive; -1 until the replica has caught up after a restart
+ * @param highWatermark the end of the committed records, exclusive; -1 if the replica did not respond, and until it
+ *     has caught up after a restart
  * @param logEndOffset the end of the written records, exclusive
  * @param bytes the size of the payload on its disk
  * @param digest a digest of the committed records if one was requested, otherwise empty

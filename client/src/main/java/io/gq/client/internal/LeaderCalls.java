@@ -99,6 +99,18 @@ public final class LeaderCalls {
         return one(partition, method, request, timeout, GqException::retriable);
     }
 
+    /**
+     * Like {@link #slow}, for a request that continues the work of an interrupted one.
+     *
+     * @param onFailure runs when an attempt has failed, possibly after doing a part of the work
+     */
+    public <Q, R> R resumable(int partition, MethodDescriptor<Q, R> method, Q request, Runnable onFailure) {
+        return one(partition, method, request, timeout, failure -> {
+            onFailure.run();
+            return mayRepeat(failure);
+        });
+    }
+
     private static boolean mayRepeat(GqException failure) {
         return failure.retriable() || failure.outcomeUnknown();
     }

@@ -99,6 +99,6 @@ final class QueueTopics {
     }
 
     private Map<String, String> config(String topic) {
-        return admin.describeTopic(topic, List.of(0)).topic().config();
+        return admin.topic(topic).config();
     }
 }

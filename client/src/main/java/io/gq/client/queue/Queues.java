@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Administers queues. Thread-safe. Calls block, for up to 20 seconds per request by default, and throw
@@ -121,17 +122,23 @@ public final class Queues {
      * Removes the records that are ready or in retry backoff, and a job queue's delayed jobs. Purged jobs become
      * cancelled. Leased records, dead letters and the topic's contents are kept.
      *
-     * @return the number of records removed
+     * @return the number of records removed, which can be too low after a leader change; see {@link #purgeAndCount}
      */
     public long purge(String name) {
+        return purgeAndCount(name).records();
+    }
+
+    /** Like {@link #purge}, but also reports whether the count is exact. */
+    public PurgeCount purgeAndCount(String name) {
         QueueDescription queue = describe(name);
         calls.requireLevel3("Purging a queue", timeout);
         // Completion jobs go first, or purging one partition would start those in the others.
-        return (queue.jobs() ? purge(queue, true) : 0) + purge(queue, false);
+        return (queue.jobs() ? purge(queue, true) : PurgeCount.NONE).plus(purge(queue, false));
     }
 
-    private long purge(QueueDescription queue, boolean completionsOnly) {
+    private PurgeCount purge(QueueDescription queue, boolean completionsOnly) {
         long purged = 0;
+        AtomicBoolean exact = new AtomicBoolean(true);
         for (int partition = 0; partition < queue.partitions(); partition++) {
             PurgeQueueRequest request = PurgeQueueRequest.newBuilder()
                     .setQueue(queue.name())
@@ -139,10 +146,10 @@ public final class Queues {
                     .setCompletionsOnly(completionsOnly)
                     .build();
             purged += leaders(queue)
-                    .slow(partition, QueuesGrpc.getPurgeMethod(), request)
+                    .resumable(partition, QueuesGrpc.getPurgeMethod(), request, () -> exact.set(false))
                     .getPurged();
         }
-        return purged;
+        return new PurgeCount(purged, exact.get());
     }
 
     /** Deletes a queue and the status of its records. Its topic and dead-letter topic are kept. */

@@ -85,8 +85,12 @@ final class FakeAdminService extends AdminGrpc.AdminImplBase {
             DescribeTopicResponse.Builder answer =
                     DescribeTopicResponse.newBuilder().setTopic(cluster.info(topic));
             for (int p = 0; p < topic.partitions.size(); p++) {
+                if (q.getPartitionsCount() > 0 && !q.getPartitionsList().contains(p)) {
+                    continue;
+                }
                 FakePartition partition = topic.partitions.get(p);
                 for (int node : partition.replicas) {
+                    cluster.replicasQueried++;
                     answer.addReplicas(ReplicaStatus.newBuilder()
                             .setNodeId(node)
                             .setPartition(p)

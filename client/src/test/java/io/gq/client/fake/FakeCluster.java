@@ -50,6 +50,8 @@ public final class FakeCluster implements AutoCloseable {
     private int replicasDefault;
     private int listingsBeforeLeaders;
     int featureLevel = 1;
+    int replicasQueried;
+    private final FakeBacklog backlog = new FakeBacklog();
     int older;
 
     /** Starts so many brokers, numbered from 1. */
@@ -66,6 +68,19 @@ public final class FakeCluster implements AutoCloseable {
     /** The broker knows no call that came after the first release. */
     public synchronized void older(int node) {
         older = node;
+    }
+
+    public synchronized void featureLevel(int level) {
+        featureLevel = level;
+    }
+
+    public FakeBacklog backlog() {
+        return backlog;
+    }
+
+    /** Counts the replicas that were asked for their status. */
+    public synchronized int replicasQueried() {
+        return replicasQueried;
     }
 
     public FakeLeases leases() {

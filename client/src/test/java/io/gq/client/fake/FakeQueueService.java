@@ -10,6 +10,8 @@ import io.gq.proto.v1.LeaseRequest;
 import io.gq.proto.v1.LeaseResponse;
 import io.gq.proto.v1.ListQueuesRequest;
 import io.gq.proto.v1.ListQueuesResponse;
+import io.gq.proto.v1.PurgeQueueRequest;
+import io.gq.proto.v1.PurgeQueueResponse;
 import io.gq.proto.v1.QueueDepthRequest;
 import io.gq.proto.v1.QueueDepthResponse;
 import io.gq.proto.v1.QueueInfo;
@@ -73,10 +75,20 @@ final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
         admin.answer(
                 out,
                 () -> ListQueuesResponse.newBuilder()
+                        .setFeatureLevel(cluster.featureLevel)
                         .addAllQueues(cluster.queues.values().stream()
                                 .filter(queue ->
                                         q.getName().isEmpty() || q.getName().equals(queue.getName()))
                                 .toList())
+                        .build());
+    }
+
+    @Override
+    public void purge(PurgeQueueRequest q, StreamObserver<PurgeQueueResponse> out) {
+        admin.answer(
+                out,
+                () -> PurgeQueueResponse.newBuilder()
+                        .setPurged(cluster.backlog().purge())
                         .build());
     }
 
