@@ -64,6 +64,10 @@ public final class ListTopicsCommand extends AdminCommand {
                 row.addAll(List.of(held.records(), held.bytes()));
                 one.put("records", held.records());
                 one.put("bytes", held.bytes());
+                one.put("exact", held.exact());
+                if (!held.exact()) {
+                    terminal.say("warning: The size of topic " + topic.name() + " omits " + held.omittedText() + ".");
+                }
             }
             if (anyLoading) {
                 row.add(Shown.state(topic));

@@ -44,7 +44,10 @@ final class TopicDeletion {
         Admin admin = client.admin().within(limit);
         TopicDescription topic = Topics.require(admin, name);
         List<RouteDescription> routes = new ArrayList<>();
-        change.lookUp("Its records", () -> change.with(TopicSize.text(admin.describeTopic(name))))
+        change.lookUp(
+                        "Its records",
+                        () -> change.with(
+                                TopicSize.of(admin.describeTopic(name)).text()))
                 .lookUp("Its queues", this::addQueues)
                 .lookUp("Its routes", () -> admin.routes().list().forEach(status -> routes.add(status.route())));
         addRoutes(routes);

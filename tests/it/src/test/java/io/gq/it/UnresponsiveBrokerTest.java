@@ -34,12 +34,16 @@ class UnresponsiveBrokerTest {
                 CompletableFuture<String> json = output(healthy, "describe-topic logs -o json");
                 CompletableFuture<String> diagnosis = output(healthy, "why-no-leader logs 0");
                 CompletableFuture<String> sizes = output(healthy, "list-topics --size");
+                CompletableFuture<String> sizesJson = output(healthy, "list-topics --size -o json");
                 CompletableFuture<String> deletion = output(healthy, "delete-topic logs --dry-run");
 
                 assertThat(table.join()).containsPattern("0 +" + paused + " +UNREACHABLE( +-){5} ");
                 assertThat(json.join()).containsOnlyOnce("\"high_watermark\":-1");
                 assertThat(diagnosis.join()).containsPattern(paused + " +no +UNREACHABLE");
-                assertThat(sizes.join()).containsPattern("logs +3 +1 +\\d +2 ");
+                assertThat(sizes.join())
+                        .containsPattern("logs +3 +1 +\\d +2 ")
+                        .contains("warning: The size of topic logs omits 1 partition that did not respond.");
+                assertThat(sizesJson.join()).contains("\"records\":2,", "\"exact\":false");
                 assertThat(deletion.join()).contains("all records of 1 partition that did not respond");
             } finally {
                 cluster.node(paused).resume();
