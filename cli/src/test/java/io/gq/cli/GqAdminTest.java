@@ -153,6 +153,21 @@ class GqAdminTest {
     }
 
     @Test
+    void shouldMarkACountWithoutTheLeaderAsALowerBound() {
+        cluster.createTopic("logs", 1);
+        cli.gq("a\nb\nc\n".getBytes(StandardCharsets.UTF_8), "produce", "logs");
+        assertThat(cli.admin("list-topics", "--size", "-o", "json")).isZero();
+        assertThat(cli.outText()).contains("\"exact\":true");
+
+        cluster.moveLeader(new TopicPartition("logs", 0), 0);
+
+        assertThat(cli.admin("list-topics", "--size", "-o", "json")).isZero();
+        assertThat(cli.outText()).contains("\"records\":3,", "\"exact\":false");
+        assertThat(cli.errText())
+                .contains("The size of topic logs may be too low: no leader responded for 1 partition.");
+    }
+
+    @Test
     void shouldTakeOptionsBeforeTheCommand() {
         cluster.createTopic("logs", 1);
 

@@ -94,9 +94,9 @@ public final class WhyNoLeaderCommand extends AdminCommand {
                     replica.reachable() ? "yes" : "no",
                     replica.role(),
                     node(replica.follows()),
-                    replica.term(),
-                    replica.lastIndex(),
-                    replica.commitIndex(),
+                    replica.reachable() ? replica.term() : "-",
+                    replica.reachable() ? replica.lastIndex() : "-",
+                    replica.reachable() ? replica.commitIndex() : "-",
                     node(replica.votedFor()),
                     disk(replica),
                     replica.error());

@@ -1,6 +1,7 @@
 package io.gq.cli.topic;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.Amounts;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Shown;
@@ -13,6 +14,7 @@ import io.gq.client.admin.TopicDescription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -42,6 +44,7 @@ public final class ListTopicsCommand extends AdminCommand {
             heads.addAll(List.of("RECORDS", "BYTES"));
         }
         List<TopicDescription> topics = admin.listTopics();
+        Map<String, TopicSize> sizes = size ? sizes(admin, topics) : Map.of();
         // Scripts parse this table, so it keeps its columns unless there is something to report.
         boolean anyLoading = topics.stream().anyMatch(TopicDescription::loading);
         if (anyLoading) {
@@ -59,15 +62,12 @@ public final class ListTopicsCommand extends AdminCommand {
                     new ArrayList<>(List.of(topic.name(), topic.partitions().size(), replicas, leaderless));
             Map<String, Object> one = Shown.json(topic);
             if (size) {
-                Admin patient = admin.within(common.timeout(Topics.REPLICAS_TIMEOUT));
-                TopicSize held = TopicSize.of(patient.describeTopic(topic.name()));
+                TopicSize held = Objects.requireNonNull(sizes.get(topic.name()));
                 row.addAll(List.of(held.records(), held.bytes()));
                 one.put("records", held.records());
                 one.put("bytes", held.bytes());
                 one.put("exact", held.exact());
-                if (!held.exact()) {
-                    terminal.say("warning: The size of topic " + topic.name() + " omits " + held.omittedText() + ".");
-                }
+                warnIfInexact(topic.name(), held);
             }
             if (anyLoading) {
                 row.add(Shown.state(topic));
@@ -77,5 +77,17 @@ public final class ListTopicsCommand extends AdminCommand {
         }
         reply(json, table.text());
         return ExitCodes.OK;
+    }
+
+    private Map<String, TopicSize> sizes(Admin admin, List<TopicDescription> topics) {
+        Admin patient = admin.within(common.timeout(Topics.REPLICAS_TIMEOUT));
+        return TopicSize.byTopic(topics.stream().map(TopicDescription::name).toList(), patient::describeTopic);
+    }
+
+    private void warnIfInexact(String topic, TopicSize held) {
+        if (!held.exact()) {
+            terminal.say("warning: The size of topic " + topic + " may be too low: no leader responded for "
+                    + Amounts.count(held.partitions() - held.current(), "partition") + ".");
+        }
     }
 }

@@ -39,10 +39,10 @@ class UnresponsiveBrokerTest {
 
                 assertThat(table.join()).containsPattern("0 +" + paused + " +UNREACHABLE( +-){5} ");
                 assertThat(json.join()).containsOnlyOnce("\"high_watermark\":-1");
-                assertThat(diagnosis.join()).containsPattern(paused + " +no +UNREACHABLE");
+                assertThat(diagnosis.join()).containsPattern(paused + " +no +UNREACHABLE( +-){5} ");
                 assertThat(sizes.join())
                         .containsPattern("logs +3 +1 +\\d +2 ")
-                        .contains("warning: The size of topic logs omits 1 partition that did not respond.");
+                        .contains("The size of topic logs may be too low: no leader responded for 1 partition.");
                 assertThat(sizesJson.join()).contains("\"records\":2,", "\"exact\":false");
                 assertThat(deletion.join()).contains("all records of 1 partition that did not respond");
             } finally {
