@@ -95,6 +95,7 @@ final class ReplicaView {
     /** Whom it voted for in its present term, as its disk has it; empty where it voted for none or that cannot be read. */
     Optional<NodeId> votedFor() {
         try {
+            hosted.gate().checkOpen(); // Ratis has no storage yet while the group starts
             RaftPeerId voted = hosted.division()
                     .getRaftStorage()
                     .getMetadataFile()

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +106,22 @@ final class FoundingTest {
         assertThat(replica.status().lastIndex()).isEqualTo(1);
         assertThat(replica.votedFor()).contains(first.self.node());
         assertThat(replica.members().voters()).containsExactlyInAnyOrderElementsOf(cluster.peers());
+    }
+
+    @Test
+    void shouldReportNoVoteWhileAGroupStarts() {
+        for (int round = 0; round < 20; round++) {
+            GroupId starting = cluster.newGroup();
+            CompletableFuture<RatisGroup> opening =
+                    CompletableFuture.supplyAsync(() -> second.open(starting, List.of()));
+
+            while (!opening.isDone()) {
+                assertThat(second.raft.group(starting).flatMap(RatisGroup::votedFor))
+                        .isEmpty();
+            }
+
+            assertThat(opening.join().votedFor()).isEmpty();
+        }
     }
 
     @Test

@@ -74,6 +74,8 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a broker answers to brokers. Probes and founding are answered from the first moment; everything else is NOT_READY until
@@ -103,6 +105,8 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
             Supplier<BrokerReport> report,
             Features features,
             IntConsumer acceptLevel) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerEndpoint.class);
 
     private final PeerId self;
     private final Founding founding;
@@ -422,7 +426,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
         executor.execute(() -> unary(out, () -> CompletableFuture.completedFuture(call.get())));
     }
 
-    private static <R> void unary(StreamObserver<R> out, Supplier<CompletableFuture<R>> call) {
+    static <R> void unary(StreamObserver<R> out, Supplier<CompletableFuture<R>> call) {
         CompletableFuture<?> unused = start(call).whenComplete((value, failure) -> {
             if (failure == null) {
                 out.onNext(value);
@@ -437,6 +441,10 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
         try {
             return call.get();
         } catch (BrokerException | IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(e);
+        } catch (RuntimeException e) {
+            // Without a response, the caller would wait until its timeout.
+            LOG.error("peer call failed unexpectedly", e);
             return CompletableFuture.failedFuture(e);
         }
     }
