@@ -111,7 +111,7 @@ final class FoundingTest {
     @Test
     void shouldReportNoVoteWhileAGroupStarts() {
         for (int round = 0; round < 20; round++) {
-            GroupId starting = cluster.newGroup();
+            GroupId starting = TestCluster.newGroup();
             CompletableFuture<RatisGroup> opening =
                     CompletableFuture.supplyAsync(() -> second.open(starting, List.of()));
 
