@@ -79,12 +79,13 @@ public final class Answers {
             answer = CompletableFuture.failedFuture(e);
         }
         CompletableFuture<T> asked = answer;
-        ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {
+        ServerCallStreamObserver<R> caller = (ServerCallStreamObserver<R>) out;
+        caller.setOnCancelHandler(() -> {
             onCancel.run();
             asked.cancel(false);
         });
-        CompletableFuture<?> unused = asked.whenComplete((value, failure) -> {
-            if (asked.isCancelled()) {
+        respondWhenDone(out, asked, (value, failure) -> {
+            if (caller.isCancelled()) {
                 return;
             }
             if (failure != null) {
@@ -95,6 +96,22 @@ public final class Answers {
                 out.onNext(response.apply(value));
                 out.onCompleted();
             } catch (BrokerException e) {
+                out.onError(ErrorMapping.toStatus(e));
+            }
+        });
+    }
+
+    /** Lets the action respond to the call. If the action throws, the call fails, so that the caller does not wait for its timeout. */
+    public static <T> void respondWhenDone(
+            StreamObserver<?> out, CompletionStage<T> result, BiConsumer<T, @Nullable Throwable> action) {
+        whenDone(result, (value, failure) -> {
+            try {
+                action.accept(value, failure);
+            } catch (RuntimeException e) {
+                if (out instanceof ServerCallStreamObserver<?> call && call.isCancelled()) {
+                    return;
+                }
+                log.error("cannot build response", e);
                 out.onError(ErrorMapping.toStatus(e));
             }
         });

@@ -210,8 +210,8 @@ public final class BrokerEndpoint implements BindableService {
                 AllocateProducerIdRequest request, StreamObserver<AllocateProducerIdResponse> out) {
             call(
                     out,
-                    () -> Answers.whenDone(
-                            services.producerIds().allocate(Connection.currentPrincipal()), (given, failure) -> {
+                    () -> Answers.respondWhenDone(
+                            out, services.producerIds().allocate(Connection.currentPrincipal()), (given, failure) -> {
                                 AllocateProducerIdResponse.Builder response = AllocateProducerIdResponse.newBuilder();
                                 if (failure == null) {
                                     response.setProducerId(given.producerId()).setProducerEpoch(given.epoch());

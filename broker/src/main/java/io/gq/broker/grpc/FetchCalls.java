@@ -71,7 +71,7 @@ final class FetchCalls {
             charge.release();
             polled.cancel(true);
         });
-        Answers.whenDone(polled, (fetched, failure) -> {
+        Answers.respondWhenDone(out, polled, (fetched, failure) -> {
             if (failure != null) {
                 fail(out, failure);
             } else {
@@ -91,7 +91,8 @@ final class FetchCalls {
                     Requests.at(p),
                     Requests.isolation(request.getIsolation())));
         }
-        Answers.whenDone(
+        Answers.respondWhenDone(
+                out,
                 service.listOffsets(connection.principal(), queries, level(request.getReadLevel())),
                 (listed, failure) -> {
                     if (failure != null) {

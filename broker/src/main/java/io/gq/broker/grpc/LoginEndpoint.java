@@ -88,7 +88,7 @@ public final class LoginEndpoint extends LoginGrpc.LoginImplBase {
         private void finish(Logins.Exchange challenged, byte[] clientFinal) {
             timeout.cancel();
             finishing = true;
-            Answers.whenDone(challenged.finish(clientFinal), (success, failure) -> {
+            Answers.respondWhenDone(out, challenged.finish(clientFinal), (success, failure) -> {
                 if (failure != null) {
                     out.onError(ErrorMapping.toStatus(failure));
                     return;

@@ -3,6 +3,7 @@ package io.gq.broker.peer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.console.cluster.Cluster;
@@ -37,18 +38,17 @@ public final class ForwardingEndpoint extends ForwardingGrpc.ForwardingImplBase 
     public void forward(ForwardRequest request, StreamObserver<ForwardResponse> out) {
         CompletableFuture<Void> abandoned = new CompletableFuture<>();
         ((ServerCallStreamObserver<ForwardResponse>) out).setOnCancelHandler(() -> abandoned.complete(null));
-        var unused = completedFuture(request)
-                .thenComposeAsync(call -> run(call, abandoned), workers)
-                .whenComplete((result, failure) -> {
-                    ForwardResponse.Builder response = ForwardResponse.newBuilder();
-                    if (failure == null) {
-                        response.setResult(ByteString.copyFrom(result));
-                    } else {
-                        response.setError(ErrorMapping.toProto(ErrorMapping.toBrokerException(failure)));
-                    }
-                    out.onNext(response.build());
-                    out.onCompleted();
-                });
+        var served = completedFuture(request).thenComposeAsync(call -> run(call, abandoned), workers);
+        Answers.respondWhenDone(out, served, (result, failure) -> {
+            ForwardResponse.Builder response = ForwardResponse.newBuilder();
+            if (failure == null) {
+                response.setResult(ByteString.copyFrom(result));
+            } else {
+                response.setError(ErrorMapping.toProto(ErrorMapping.toBrokerException(failure)));
+            }
+            out.onNext(response.build());
+            out.onCompleted();
+        });
     }
 
     private CompletableFuture<byte[]> run(ForwardRequest request, CompletableFuture<Void> abandoned) {

@@ -1,6 +1,7 @@
 package io.gq.broker.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -168,6 +169,19 @@ class BrokerEndpointTest {
             Poll poll = f.services.nextPoll();
             call.cancel(true);
             await().until(poll.answer()::isCancelled);
+        }
+    }
+
+    @Test
+    void shouldFailAFetchWhoseResponseCannotBeBuilt() throws Exception {
+        try (FrontDoorFixture f = new FrontDoorFixture()) {
+            ListenableFuture<FetchResponse> call =
+                    BrokerGrpc.newFutureStub(f.channel()).fetch(fetch(partition("logs", 0, 0)));
+            Fetched empty = new Fetched(ByteBuffer.allocate(0), 0, 0, 0, null);
+
+            f.services.nextPoll().answer().complete(List.of(empty, empty)); // one more than was requested
+
+            assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS)).hasMessageContaining("INTERNAL");
         }
     }
 
