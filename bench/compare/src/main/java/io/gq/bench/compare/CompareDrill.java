@@ -80,6 +80,12 @@ public final class CompareDrill implements Callable<Integer> {
             description = "One of the two. Default: both.")
     List<Subject> only = List.of(Subject.values());
 
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description = "Load on each new cluster before its drill. Default: ${DEFAULT-VALUE}.")
+    int warmUpSeconds;
+
     @Option(names = "--heap", paramLabel = "SIZE", defaultValue = "1g", description = "Of each broker. Default: 1g.")
     String heap = "1g";
 
@@ -120,10 +126,10 @@ public final class CompareDrill implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (trials < 1 || partitions < 1 || rate < 1 || pauseSeconds < 1 || settleSeconds < 0) {
+        if (trials < 1 || partitions < 1 || rate < 1 || pauseSeconds < 1 || settleSeconds < 0 || warmUpSeconds < 0) {
             System.err.println("--trials: " + trials + ", --partitions: " + partitions + ", --rate: " + rate
                     + ", --pause-seconds: " + pauseSeconds + ", --settle-seconds: " + settleSeconds
-                    + " (expected: at least 1 each, 0 for the last)");
+                    + ", --warm-up: " + warmUpSeconds + " (expected: at least 1 each, 0 for the last two)");
             return CommandLine.ExitCode.USAGE;
         }
         boolean clean = true;
@@ -159,6 +165,7 @@ public final class CompareDrill implements Callable<Integer> {
         try {
             System.err.println("starting " + cluster.name() + ": " + cluster.durability());
             cluster.start();
+            WarmUp.withSmallRecords(cluster, Duration.ofSeconds(warmUpSeconds), System.err);
             try (DrillTarget target = targets.connect()) {
                 DrillReport report = new Drill(target, settings(), System.err).run();
                 show(cluster.name(), report);

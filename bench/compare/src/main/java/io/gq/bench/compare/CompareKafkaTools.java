@@ -59,7 +59,7 @@ public final class CompareKafkaTools implements Callable<Integer> {
     @Option(
             names = "--runs",
             paramLabel = "N",
-            description = "Runs after one warm-up run; the median is reported. Default: ${DEFAULT-VALUE}.")
+            description = "Runs after the warm-up; the median is reported. Default: ${DEFAULT-VALUE}.")
     int runs = 3;
 
     @Option(
@@ -70,6 +70,13 @@ public final class CompareKafkaTools implements Callable<Integer> {
 
     @Option(names = "--kills", paramLabel = "N", description = "Kills per system; may be 0. Default: ${DEFAULT-VALUE}.")
     int kills = 2;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description =
+                    "Time in which unmeasured runs start, half of it with transactions. Default: 1, for one run each.")
+    int warmUpSeconds = 1;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker. Default: ${DEFAULT-VALUE}.")
     String heap = "1g";
@@ -105,10 +112,10 @@ public final class CompareKafkaTools implements Callable<Integer> {
 
     @Override
     public Integer call() throws JsonProcessingException {
-        if (records < 1 || runs < 1 || kills < 0 || commits < 0) {
+        if (records < 1 || runs < 1 || kills < 0 || commits < 0 || warmUpSeconds < 0) {
             System.err.printf(
-                    "--records: %d, --runs: %d, --kills: %d, --commits: %d (expected: at least 1, 1, 0 and 0)%n",
-                    records, runs, kills, commits);
+                    "--records: %d, --runs: %d, --kills: %d, --commits: %d, --warm-up: %d (expected: at least 1, 1, 0, 0 and 0)%n",
+                    records, runs, kills, commits, warmUpSeconds);
             return CommandLine.ExitCode.USAGE;
         }
         var gq = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
@@ -151,38 +158,48 @@ public final class CompareKafkaTools implements Callable<Integer> {
         }
     }
 
+    private record Rates(double produce, double consume) {}
+
     private ObjectNode throughput(DrillTarget target, PerfTools tools) {
+        WarmUp.repeat(warmUpShare(), run -> produceAndConsume(target, tools, "warm-up-" + run));
         List<Double> produced = new ArrayList<>();
         List<Double> consumed = new ArrayList<>();
-        for (int run = 0; run <= runs; run++) {
-            String topic = run == 0 ? "warm-up" : "run-" + run;
-            target.createTopic(topic, PARTITIONS, Servers.COUNT);
-            double produceRate = tools.produce(topic);
-            double consumeRate = tools.consume(topic);
-            target.deleteTopic(topic);
-            System.err.printf(
-                    Locale.ROOT, "%s: produce %.1f MB/s, consume %.1f MB/s%n", topic, produceRate, consumeRate);
-            if (run > 0) {
-                produced.add(produceRate);
-                consumed.add(consumeRate);
-            }
+        for (int run = 1; run <= runs; run++) {
+            Rates rates = produceAndConsume(target, tools, "run-" + run);
+            produced.add(rates.produce());
+            consumed.add(rates.consume());
         }
         return JSON.createObjectNode()
                 .put("produce_mb_s", RowResult.median(produced).orElseThrow())
                 .put("consume_mb_s", RowResult.median(consumed).orElseThrow());
     }
 
+    private Duration warmUpShare() {
+        return Duration.ofSeconds(warmUpSeconds).dividedBy(commits > 0 ? 2 : 1);
+    }
+
+    private static Rates produceAndConsume(DrillTarget target, PerfTools tools, String topic) {
+        target.createTopic(topic, PARTITIONS, Servers.COUNT);
+        Rates rates = new Rates(tools.produce(topic), tools.consume(topic));
+        target.deleteTopic(topic);
+        System.err.printf(
+                Locale.ROOT, "%s: produce %.1f MB/s, consume %.1f MB/s%n", topic, rates.produce(), rates.consume());
+        return rates;
+    }
+
+    private static double produceInTransactions(DrillTarget target, PerfTools tools, String topic) {
+        target.createTopic(topic, PARTITIONS, Servers.COUNT);
+        double rate = tools.produceInTransactions(topic);
+        target.deleteTopic(topic);
+        System.err.printf(Locale.ROOT, "%s: produce %.1f MB/s%n", topic, rate);
+        return rate;
+    }
+
     private ObjectNode transactions(DrillTarget target, PerfTools tools) {
+        WarmUp.repeat(warmUpShare(), run -> produceInTransactions(target, tools, "transactions-warm-up-" + run));
         List<Double> rates = new ArrayList<>();
-        for (int run = 0; run <= runs; run++) {
-            String topic = run == 0 ? "transactions-warm-up" : "transactions-" + run;
-            target.createTopic(topic, PARTITIONS, Servers.COUNT);
-            double rate = tools.produceInTransactions(topic);
-            target.deleteTopic(topic);
-            System.err.printf(Locale.ROOT, "%s: produce %.1f MB/s%n", topic, rate);
-            if (run > 0) {
-                rates.add(rate);
-            }
+        for (int run = 1; run <= runs; run++) {
+            rates.add(produceInTransactions(target, tools, "transactions-" + run));
         }
         target.createTopic("commits", CommitLatency.PARTITIONS, Servers.COUNT);
         CommitLatency latency = CommitLatency.measure(tools.bootstrap(), "commits", commits);

@@ -58,6 +58,12 @@ public final class CompareScale implements Callable<Integer> {
     @Nullable
     Path baseline;
 
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description = "Load on each new cluster before it is measured. Default: ${DEFAULT-VALUE}.")
+    int warmUpSeconds;
+
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker. Default: ${DEFAULT-VALUE}.")
     String heap = "1g";
 
@@ -91,10 +97,10 @@ public final class CompareScale implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (partitions < 0 || kills < 0 || seconds < 1) {
+        if (partitions < 0 || kills < 0 || seconds < 1 || warmUpSeconds < 0) {
             System.err.printf(
-                    "--partitions: %d, --kills: %d, --time: %d (expected: at least 0, 0 and 1)%n",
-                    partitions, kills, seconds);
+                    "--partitions: %d, --kills: %d, --time: %d, --warm-up: %d (expected: at least 0, 0, 1 and 0)%n",
+                    partitions, kills, seconds, warmUpSeconds);
             return CommandLine.ExitCode.USAGE;
         }
         Map<String, Map<Figure, Double>> results = new LinkedHashMap<>();
@@ -129,6 +135,7 @@ public final class CompareScale implements Callable<Integer> {
         try {
             System.err.println("starting " + cluster.name());
             cluster.start();
+            WarmUp.withSmallRecords(cluster, Duration.ofSeconds(warmUpSeconds), System.err);
             try (DrillTarget target = connect.get()) {
                 return new ScaleRun(cluster, target, Duration.ofSeconds(seconds), System.err).run(kills, partitions);
             }
