@@ -107,7 +107,7 @@ public final class Answers {
         whenDone(result, (value, failure) -> {
             try {
                 action.accept(value, failure);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 if (out instanceof ServerCallStreamObserver<?> call && call.isCancelled()) {
                     return;
                 }
@@ -122,7 +122,7 @@ public final class Answers {
         CompletionStage<T> unused = answer.whenComplete((value, failure) -> {
             try {
                 action.accept(value, failure);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 log.error("cannot send response", e);
             }
         });

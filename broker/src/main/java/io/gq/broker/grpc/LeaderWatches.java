@@ -38,8 +38,18 @@ final class LeaderWatches {
 
     LeaderWatches(ClusterService cluster, Scheduler scheduler) {
         this.cluster = cluster;
-        cluster.onNews(() -> watches.forEach(watch -> watch.tell(false)));
-        this.beating = scheduler.every(BEAT, () -> watches.forEach(watch -> watch.tell(true)));
+        cluster.onNews(() -> tellAll(false));
+        this.beating = scheduler.every(BEAT, () -> tellAll(true));
+    }
+
+    private void tellAll(boolean always) {
+        for (Watch watch : watches) {
+            try {
+                watch.tell(always);
+            } catch (RuntimeException e) {
+                end(watch, e);
+            }
+        }
     }
 
     void add(Connection connection, WatchLeadersRequest request, ServerCallStreamObserver<LeaderNews> out) {
@@ -50,7 +60,7 @@ final class LeaderWatches {
         watches.add(watch);
         watch.tell(true);
         if (draining) {
-            end(watch);
+            shutDown(watch);
         }
     }
 
@@ -58,12 +68,16 @@ final class LeaderWatches {
     void drain() {
         draining = true;
         beating.cancel();
-        watches.forEach(this::end);
+        watches.forEach(this::shutDown);
     }
 
-    private void end(Watch watch) {
+    private void shutDown(Watch watch) {
+        end(watch, new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker is shutting down"));
+    }
+
+    private void end(Watch watch, RuntimeException cause) {
         if (watches.remove(watch)) {
-            watch.end();
+            watch.end(cause);
         }
     }
 
@@ -119,10 +133,9 @@ final class LeaderWatches {
             }
         }
 
-        synchronized void end() {
+        synchronized void end(RuntimeException cause) {
             if (!ended && !out.isCancelled()) {
-                out.onError(ErrorMapping.toStatus(
-                        new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker is shutting down")));
+                out.onError(ErrorMapping.toStatus(cause));
             }
             ended = true;
         }

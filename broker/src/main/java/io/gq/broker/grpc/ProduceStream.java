@@ -108,8 +108,11 @@ final class ProduceStream implements StreamObserver<ProduceRequest> {
                         new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker is shutting down"))
                 : handOn(request, p);
         Answers.whenDone(answer, (produced, failure) -> {
-            answer(p, failure == null ? success(p, produced) : refusal(p, failure));
-            release(p);
+            try {
+                answer(p, failure == null ? success(p, produced) : refusal(p, failure));
+            } finally {
+                release(p);
+            }
         });
         readMore();
     }

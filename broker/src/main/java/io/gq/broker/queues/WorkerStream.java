@@ -27,6 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Spends a worker's credit on the local partitions of a queue. A partition that is caught up draws on it as it appends records; for the
@@ -55,6 +57,8 @@ final class WorkerStream implements WorkStream {
     }
 
     private record Granted(QueueLeader leader, Delivery delivery) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerStream.class);
 
     private final LeaseRequest request;
     private final long creditNs;
@@ -161,7 +165,11 @@ final class WorkerStream implements WorkStream {
             int seen;
             do {
                 seen = steps.get();
-                step();
+                try {
+                    step();
+                } catch (RuntimeException e) {
+                    abort(e);
+                }
             } while (!steps.compareAndSet(seen, 0));
         }
     }
@@ -181,17 +189,39 @@ final class WorkerStream implements WorkStream {
                 LeaseCall.count(records, metrics);
             }
         }
+        if (ended) {
+            return;
+        }
         outbox.send(receiver, null, last);
         if (available() > 0) {
             lease();
         } else {
             stopListening();
         }
-        if (last && !ended && outbox.isDrained()) {
-            ended = true;
-            unwatch.run();
-            receiver.ended(cause());
+        if (last && outbox.isDrained()) {
+            end(cause());
         }
+    }
+
+    /** The end of the stream makes the worker repeat its settlements and release what it has not received. */
+    private void abort(RuntimeException failure) {
+        LOG.error("worker stream failed unexpectedly", failure);
+        synchronized (this) {
+            finishing = true;
+        }
+        stopListening();
+        if (!ended) {
+            end(new BrokerException(
+                    ErrorCode.OUTCOME_UNKNOWN, "The stream failed unexpectedly; open a new stream.", failure));
+        }
+    }
+
+    private void end(@Nullable BrokerException reason) {
+        ended = true;
+        if (unwatch != null) {
+            unwatch.run();
+        }
+        receiver.ended(reason);
     }
 
     private void lease() {

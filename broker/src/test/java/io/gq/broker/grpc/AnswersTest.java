@@ -32,6 +32,15 @@ class AnswersTest {
     }
 
     @Test
+    void shouldFailACallWhoseResponseDoesNotFitInMemory() throws Exception {
+        assertCallFails(
+                out -> Answers.answer(out, () -> completedFuture("result"), result -> {
+                    throw new OutOfMemoryError("Direct buffer memory");
+                }),
+                "INTERNAL: unexpected error");
+    }
+
+    @Test
     void shouldFailACallThatTheBrokerCancels() throws Exception {
         CompletableFuture<HelloResponse> result = new CompletableFuture<>();
         result.cancel(false);

@@ -148,6 +148,9 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
 
     @Override
     public List<TopicLeaders> leaders(Principal principal, String listener, List<String> topics) {
+        if (throwing && topics.contains("broken")) {
+            throw new IllegalStateException("a defect");
+        }
         return leaders.entrySet().stream()
                 .filter(topic -> topics.isEmpty() || topics.contains(topic.getKey()))
                 .map(topic -> new TopicLeaders(

@@ -98,6 +98,22 @@ class LeaderWatchesTest {
         }
     }
 
+    @Test
+    void shouldEndOnlyTheWatchThatFails() throws Exception {
+        try (FrontDoorFixture f = new FrontDoorFixture()) {
+            Watcher failing = watch(f, List.of("broken"));
+            Watcher other = watch(f, List.of("logs"));
+            assertThat(failing.next()).isEmpty();
+            assertThat(other.next()).isEmpty();
+            f.services.throwing = true;
+
+            f.services.lead("logs", 0, 2, 1);
+
+            assertThat(other.next()).containsExactly("logs-0 2 1");
+            assertThat(failing.failure.get(10, TimeUnit.SECONDS)).hasMessageContaining("INTERNAL");
+        }
+    }
+
     private static Watcher watch(FrontDoorFixture f, List<String> topics) {
         Watcher watcher = new Watcher();
         BrokerGrpc.newStub(f.channel())

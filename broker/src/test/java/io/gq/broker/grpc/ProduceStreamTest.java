@@ -198,6 +198,19 @@ class ProduceStreamTest {
     }
 
     @Test
+    void shouldGiveBytesBackWhenTheResponseCannotBeBuilt() throws Exception {
+        try (FrontDoorFixture f = new FrontDoorFixture()) {
+            new ProduceCall(f.channel()).send(1, "logs", 0, 1000);
+            Append append = f.services.nextAppend();
+            assertThat(f.endpoint.produceBytesInFlight()).isPositive();
+
+            append.answer().complete(null);
+
+            await().until(() -> f.endpoint.produceBytesInFlight() == 0);
+        }
+    }
+
+    @Test
     void shouldGiveBytesBackWhenTheClientCancels() throws Exception {
         try (FrontDoorFixture f = new FrontDoorFixture()) {
             ProduceCall call = new ProduceCall(f.channel());

@@ -94,6 +94,19 @@ class WorkerStreamTest {
     }
 
     @Test
+    void shouldEndAStreamThatFailsUnexpectedlyAndLeaseNothingMoreToIt() {
+        serve(QueuePolicy.DEFAULT);
+        Worker worker = new Worker(1, 10);
+        worker.broken = true;
+
+        append(first, 1);
+        append(first, 1);
+
+        assertThat(worker.ended).isCompletedWithValue(ErrorCode.OUTCOME_UNKNOWN);
+        assertThat(new Worker(2, 10).offsets(0)).containsExactly(1L);
+    }
+
+    @Test
     void shouldDeliverNothingBeforeTheCommit() {
         serve(QueuePolicy.DEFAULT);
         Worker worker = new Worker(1, 10);
@@ -226,6 +239,7 @@ class WorkerStreamTest {
         final List<WorkStream.Settled> settled = new ArrayList<>();
         final CompletableFuture<@Nullable ErrorCode> ended = new CompletableFuture<>();
         boolean ready = true;
+        boolean broken;
         int messages;
         long leasedAtMs;
 
@@ -261,6 +275,9 @@ class WorkerStreamTest {
 
         @Override
         public void send(WorkStream.@Nullable Delivery delivery, List<WorkStream.Settled> results) {
+            if (broken) {
+                throw new IllegalStateException("a defect");
+            }
             messages++;
             settled.addAll(results);
             if (delivery != null) {
