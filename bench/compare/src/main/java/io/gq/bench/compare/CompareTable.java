@@ -1,5 +1,6 @@
 package io.gq.bench.compare;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
@@ -31,13 +32,18 @@ final class CompareTable {
     }
 
     private static String form(Object... cells) {
-        return String.format(Locale.ROOT, "| %-25s | %-15s | %9s | %11s | %7s | %6s | %8s | %-3s | %s |%n", cells);
+        return String.format(Locale.ROOT, "| %-25s | %-15s | %9s | %11s | %7s | %6s | %19s | %-3s | %s |%n", cells);
     }
 
     private static String target(Row row) {
-        return row.limit().isPresent()
-                ? "<= " + figure(row.limit()) + " " + row.unit()
-                : row.target().isPresent() ? ">= " + figure(row.target()) : "-";
+        List<String> conditions = new ArrayList<>();
+        if (row.target().isPresent()) {
+            conditions.add(">= " + figure(row.target()));
+        }
+        if (row.limit().isPresent()) {
+            conditions.add("<= " + figure(row.limit()) + " " + row.unit());
+        }
+        return conditions.isEmpty() ? "-" : String.join(", ", conditions);
     }
 
     private static String pairs(RowResult result) {

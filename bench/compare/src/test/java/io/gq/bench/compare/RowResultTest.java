@@ -45,6 +45,12 @@ class RowResultTest {
     }
 
     @Test
+    void shouldShowBothTheLimitAndTheRatioThatItNeeds() {
+        assertThat(CompareTable.text(List.of(result(P50, Pair.of(P50, 2.0, 1.0))), "Kafka"))
+                .containsPattern(">= [0-9.]+, <= 3.00 ms \\| no");
+    }
+
+    @Test
     void shouldNeedBothTheLimitAndTheRatio() {
         assertThat(result(P50, Pair.of(P50, 2.9, 3.0)).met()).contains(true);
         assertThat(result(P50, Pair.of(P50, 2.9, 1.0)).met()).contains(false);
