@@ -1,6 +1,7 @@
 package io.gq.broker.grpc;
 
 import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -8,19 +9,12 @@ import io.gq.core.service.Principal;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Turns the results of the services into gRPC responses. */
 public final class Answers {
-
-    private static final Logger log = LoggerFactory.getLogger(Answers.class);
 
     private Answers() {}
 
@@ -84,7 +78,7 @@ public final class Answers {
             onCancel.run();
             asked.cancel(false);
         });
-        respondWhenDone(out, asked, (value, failure) -> {
+        Completions.respondWhenDone(out, asked, (value, failure) -> {
             if (caller.isCancelled()) {
                 return;
             }
@@ -97,33 +91,6 @@ public final class Answers {
                 out.onCompleted();
             } catch (BrokerException e) {
                 out.onError(ErrorMapping.toStatus(e));
-            }
-        });
-    }
-
-    /** Lets the action respond to the call. If the action throws, the call fails, so that the caller does not wait for its timeout. */
-    public static <T> void respondWhenDone(
-            StreamObserver<?> out, CompletionStage<T> result, BiConsumer<T, @Nullable Throwable> action) {
-        whenDone(result, (value, failure) -> {
-            try {
-                action.accept(value, failure);
-            } catch (RuntimeException | Error e) {
-                if (out instanceof ServerCallStreamObserver<?> call && call.isCancelled()) {
-                    return;
-                }
-                log.error("cannot build response", e);
-                out.onError(ErrorMapping.toStatus(e));
-            }
-        });
-    }
-
-    /** Runs the action with the answer or the failure. What the action itself throws is a defect and is logged. */
-    public static <T> void whenDone(CompletionStage<T> answer, BiConsumer<T, @Nullable Throwable> action) {
-        CompletionStage<T> unused = answer.whenComplete((value, failure) -> {
-            try {
-                action.accept(value, failure);
-            } catch (RuntimeException | Error e) {
-                log.error("cannot send response", e);
             }
         });
     }

@@ -2,6 +2,7 @@ package io.gq.broker.grpc;
 
 import io.gq.broker.config.FetchConfig;
 import io.gq.broker.config.ProduceConfig;
+import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -185,7 +186,7 @@ public final class BrokerEndpoint implements BindableService {
                         fetchCalls.fetch(Connection.current(), request, (ServerCallStreamObserver<FetchResponse>) out);
                 Runnable callOff = () -> poll.cancel(true);
                 polls.add(callOff);
-                Answers.whenDone(poll, (done, failure) -> polls.remove(callOff));
+                Completions.whenDone(poll, (done, failure) -> polls.remove(callOff));
                 if (draining) {
                     callOff.run();
                 }
@@ -210,7 +211,7 @@ public final class BrokerEndpoint implements BindableService {
                 AllocateProducerIdRequest request, StreamObserver<AllocateProducerIdResponse> out) {
             call(
                     out,
-                    () -> Answers.respondWhenDone(
+                    () -> Completions.respondWhenDone(
                             out, services.producerIds().allocate(Connection.currentPrincipal()), (given, failure) -> {
                                 AllocateProducerIdResponse.Builder response = AllocateProducerIdResponse.newBuilder();
                                 if (failure == null) {

@@ -1,6 +1,7 @@
 package io.gq.broker.grpc;
 
 import io.gq.broker.security.MethodTable;
+import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -76,7 +77,7 @@ final class CallGate implements ServerInterceptor {
                 case CLIENT, OPERATOR -> {
                     CompletableFuture<SharedSession> login = sessions.acquire(headers);
                     if (!login.isDone() || login.isCompletedExceptionally()) {
-                        Answers.whenDone(login, (none, failure) -> refuse(call, Objects.requireNonNull(failure)));
+                        Completions.whenDone(login, (none, failure) -> refuse(call, Objects.requireNonNull(failure)));
                         yield new ServerCall.Listener<>() {};
                     }
                     yield startInSession(login.join(), access, connection, call, headers, next);

@@ -2,6 +2,7 @@ package io.gq.broker.grpc;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.gq.broker.config.FetchConfig;
+import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -71,7 +72,7 @@ final class FetchCalls {
             charge.release();
             polled.cancel(true);
         });
-        Answers.respondWhenDone(out, polled, (fetched, failure) -> {
+        Completions.respondWhenDone(out, polled, (fetched, failure) -> {
             if (failure != null) {
                 fail(out, failure);
             } else {
@@ -91,7 +92,7 @@ final class FetchCalls {
                     Requests.at(p),
                     Requests.isolation(request.getIsolation())));
         }
-        Answers.respondWhenDone(
+        Completions.respondWhenDone(
                 out,
                 service.listOffsets(connection.principal(), queries, level(request.getReadLevel())),
                 (listed, failure) -> {

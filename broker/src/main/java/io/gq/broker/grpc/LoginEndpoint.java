@@ -3,6 +3,7 @@ package io.gq.broker.grpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gq.broker.security.Logins;
+import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -88,7 +89,7 @@ public final class LoginEndpoint extends LoginGrpc.LoginImplBase {
         private void finish(Logins.Exchange challenged, byte[] clientFinal) {
             timeout.cancel();
             finishing = true;
-            Answers.respondWhenDone(out, challenged.finish(clientFinal), (success, failure) -> {
+            Completions.respondWhenDone(out, challenged.finish(clientFinal), (success, failure) -> {
                 if (failure != null) {
                     out.onError(ErrorMapping.toStatus(failure));
                     return;

@@ -1,5 +1,6 @@
 package io.gq.broker.grpc;
 
+import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -107,7 +108,7 @@ final class ProduceStream implements StreamObserver<ProduceRequest> {
                 ? CompletableFuture.failedFuture(
                         new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker is shutting down"))
                 : handOn(request, p);
-        Answers.whenDone(answer, (produced, failure) -> {
+        Completions.whenDone(answer, (produced, failure) -> {
             try {
                 answer(p, failure == null ? success(p, produced) : refusal(p, failure));
             } finally {

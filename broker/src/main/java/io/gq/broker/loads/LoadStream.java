@@ -1,6 +1,6 @@
 package io.gq.broker.loads;
 
-import io.gq.broker.grpc.Answers;
+import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.service.ByteBudget;
 import io.gq.proto.v1.LoadRecordsRequest;
@@ -66,7 +66,7 @@ final class LoadStream implements StreamObserver<LoadRecordsRequest> {
             pending.add(new Pending(request.getEndOffset(), committed));
             requested = false;
         }
-        Answers.whenDone(committed, (done, failure) -> {
+        Completions.whenDone(committed, (done, failure) -> {
             budgets.forEach(budget -> budget.release(bytes));
             respond();
             readMore();

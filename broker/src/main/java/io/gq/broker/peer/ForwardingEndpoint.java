@@ -3,8 +3,8 @@ package io.gq.broker.peer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
-import io.gq.broker.grpc.Answers;
 import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.console.cluster.Cluster;
 import io.gq.core.BrokerException;
@@ -39,7 +39,7 @@ public final class ForwardingEndpoint extends ForwardingGrpc.ForwardingImplBase 
         CompletableFuture<Void> abandoned = new CompletableFuture<>();
         ((ServerCallStreamObserver<ForwardResponse>) out).setOnCancelHandler(() -> abandoned.complete(null));
         var served = completedFuture(request).thenComposeAsync(call -> run(call, abandoned), workers);
-        Answers.respondWhenDone(out, served, (result, failure) -> {
+        Completions.respondWhenDone(out, served, (result, failure) -> {
             ForwardResponse.Builder response = ForwardResponse.newBuilder();
             if (failure == null) {
                 response.setResult(ByteString.copyFrom(result));

@@ -1,7 +1,7 @@
 package io.gq.broker.peer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.gq.broker.grpc.Answers;
+import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.membership.FeatureLevels;
 import io.gq.core.BrokerException;
@@ -414,7 +414,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
             Supplier<CompletableFuture<T>> call,
             Function<T, R> success,
             Function<Error, R> rejection) {
-        Answers.respondWhenDone(out, start(call), (value, failure) -> {
+        Completions.respondWhenDone(out, start(call), (value, failure) -> {
             out.onNext(
                     failure == null
                             ? success.apply(value)
@@ -428,7 +428,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
     }
 
     static <R> void unary(StreamObserver<R> out, Supplier<CompletableFuture<R>> call) {
-        Answers.respondWhenDone(out, start(call), (value, failure) -> {
+        Completions.respondWhenDone(out, start(call), (value, failure) -> {
             if (failure == null) {
                 out.onNext(value);
                 out.onCompleted();
