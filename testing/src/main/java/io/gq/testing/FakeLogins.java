@@ -48,6 +48,11 @@ public final class FakeLogins implements AuthenticationService {
             end(new BrokerException(ErrorCode.UNAUTHENTICATED, "The user was disabled."));
         }
 
+        /** Ends the session, but does not call its listeners. */
+        public void endUnannounced() {
+            reason = rejected();
+        }
+
         public void end(BrokerException cause) {
             reason = cause;
             listeners.forEach(listener -> listener.accept(cause));

@@ -1,5 +1,6 @@
 package io.gq.broker.security;
 
+import io.gq.controller.image.SecurityImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.AuditEvent;
@@ -26,11 +27,13 @@ final class Sessions {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
     private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(500);
 
+    private final SecurityState state;
     private final InstantSource clock;
     private final AuditSink audit;
     private final Set<Registered> open = ConcurrentHashMap.newKeySet();
 
     Sessions(SecurityState state, InstantSource clock, Scheduler scheduler, AuditSink audit) {
+        this.state = state;
         this.clock = clock;
         this.audit = audit;
         state.onChange(() -> open.forEach(Registered::review));
@@ -69,6 +72,12 @@ final class Sessions {
         return open.size();
     }
 
+    private record Verdict(ErrorCode code, String reason) {
+        BrokerException error() {
+            return new BrokerException(code, "The session has ended, because " + reason + ".");
+        }
+    }
+
     private final class Registered implements Session {
 
         private final Principal principal;
@@ -79,6 +88,8 @@ final class Sessions {
 
         private final Set<Consumer<BrokerException>> listeners = ConcurrentHashMap.newKeySet();
         private volatile @Nullable BrokerException ended;
+        /** The last image in which a review found the session valid. */
+        private volatile @Nullable SecurityImage upheldIn;
 
         Registered(
                 Principal principal,
@@ -101,15 +112,19 @@ final class Sessions {
             return expiry;
         }
 
+        /** A change can be acknowledged before its review has run. Callers may hold locks, so only the review calls the listeners. */
         @Override
         public Optional<BrokerException> ended() {
-            return Optional.ofNullable(ended);
+            BrokerException cause = ended;
+            return cause != null || state.image() == upheldIn
+                    ? Optional.ofNullable(cause)
+                    : verdict().map(Verdict::error);
         }
 
         @Override
         public Scheduler.Cancellable onEnd(Consumer<BrokerException> listener) {
             listeners.add(listener);
-            ended().ifPresent(cause -> notify(listener, cause));
+            Optional.ofNullable(ended).ifPresent(cause -> notify(listener, cause));
             return () -> listeners.remove(listener);
         }
 
@@ -120,25 +135,32 @@ final class Sessions {
         }
 
         void review() {
-            objection.get().ifPresent(reason -> endAudited(ErrorCode.UNAUTHENTICATED, reason));
-            if (doubt != null) {
-                doubt.get().ifPresent(reason -> endAudited(ErrorCode.LOGIN_EXPIRED, reason));
-            }
+            SecurityImage image = state.image();
+            verdict().ifPresentOrElse(this::endAudited, () -> upheldIn = image);
             if (expiry.filter(end -> !clock.instant().isBefore(end)).isEmpty()) {
                 return;
             }
             if (doubt == null) {
-                endAudited(ErrorCode.UNAUTHENTICATED, "the token has expired");
+                endAudited(new Verdict(ErrorCode.UNAUTHENTICATED, "the token has expired"));
             } else if (open.remove(this)) {
                 end(new LoginLapsedException());
             }
         }
 
-        private void endAudited(ErrorCode code, String reason) {
+        private Optional<Verdict> verdict() {
+            return objection
+                    .get()
+                    .map(reason -> new Verdict(ErrorCode.UNAUTHENTICATED, reason))
+                    .or(() -> Optional.ofNullable(doubt)
+                            .flatMap(Supplier::get)
+                            .map(reason -> new Verdict(ErrorCode.LOGIN_EXPIRED, reason)));
+        }
+
+        private void endAudited(Verdict verdict) {
             if (open.remove(this)) {
                 audit.record(new AuditEvent(
-                        AuditEvent.Kind.SESSION_END, AuditEvent.Outcome.SUCCESS, principal, "", "", reason));
-                end(new BrokerException(code, "The session has ended, because " + reason + "."));
+                        AuditEvent.Kind.SESSION_END, AuditEvent.Outcome.SUCCESS, principal, "", "", verdict.reason()));
+                end(verdict.error());
             }
         }
 

@@ -57,6 +57,9 @@ final class LocalSecurity {
 
     boolean current = true;
 
+    /** False stands for a metadata thread that has yet to tell the listeners of a change. */
+    boolean announcing = true;
+
     private ClusterImage image = ClusterImage.EMPTY.change(1).featureLevel(4).build();
 
     /** @param peers {@code peer_identities} */
@@ -73,7 +76,9 @@ final class LocalSecurity {
                     Decision decision = SecurityControl.decide(
                             image, command, scheduler.clock().millis());
                     image = decision.image();
-                    state.changed();
+                    if (announcing) {
+                        state.changed();
+                    }
                     keys.follow(image.security().issuers());
                     return decision.error() == null
                             ? CompletableFuture.completedFuture(image.security())

@@ -134,6 +134,28 @@ class LoginsTest {
     }
 
     @Test
+    void shouldRejectASessionOnceItsRevocationIsAcknowledged() {
+        Token.Issued token =
+                security.admin.createToken(BROKER, "ann", "", Duration.ZERO).join();
+        Session revoked = logins.token(LOCAL, token.text()).join();
+        Session kept = logins.password(LOCAL, "ann", PASSWORD).join();
+        List<ErrorCode> announced = new ArrayList<>();
+        revoked.onEnd(cause -> announced.add(cause.code()));
+        security.announcing = false;
+
+        security.admin.revokeToken(BROKER, token.token().id()).join();
+
+        assertThat(revoked.ended().map(Throwable::getMessage))
+                .hasValue("The session has ended, because the token was revoked.");
+        assertThat(kept.ended()).isEmpty();
+        assertThat(announced).isEmpty();
+
+        security.announcing = true;
+        security.admin.createUser(BROKER, User.named("bo"), null).join();
+        assertThat(announced).containsExactly(ErrorCode.UNAUTHENTICATED);
+    }
+
+    @Test
     void shouldEndAnonymousSessionsWhenTheClusterIsEnforced() {
         security.admin.setMode(BROKER, SecurityMode.OBSERVE).join();
         Session anonymous = logins.connect(REMOTE, Optional.empty());

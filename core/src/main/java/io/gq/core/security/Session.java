@@ -21,7 +21,7 @@ public interface Session extends AutoCloseable {
 
     /**
      * The error that ended the session, or empty while it is valid. It is UNAUTHENTICATED, or LOGIN_EXPIRED if a new JWT may be accepted. See
-     * also {@link LoginLapsedException}.
+     * also {@link LoginLapsedException}. Check it before each request, because the listeners learn of a change later.
      */
     Optional<BrokerException> ended();
 

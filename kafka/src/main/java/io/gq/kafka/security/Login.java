@@ -73,10 +73,9 @@ public final class Login implements AutoCloseable {
     private volatile Principal principal;
     private volatile String rejection = "";
     private volatile boolean bareTokens;
-    private volatile boolean lapsed;
+    private volatile @Nullable Session session;
     private @Nullable String mechanism;
     private @Nullable ScramExchange scram;
-    private @Nullable Session session;
     private boolean closed;
 
     /** @param onEnd receives the reason, on any thread, when the broker ends the session */
@@ -153,9 +152,14 @@ public final class Login implements AutoCloseable {
             adopt(authentication.connect(origin, certificate.get()));
         } else if (state != State.ESTABLISHED) {
             throw new BrokerException(ErrorCode.UNAUTHENTICATED, "the client did not complete its SASL exchange");
-        } else if (lapsed) {
-            throw new BrokerException(
-                    ErrorCode.LOGIN_EXPIRED, "the token has expired, and the client did not re-authenticate");
+        } else {
+            Objects.requireNonNull(session).ended().ifPresent(reason -> {
+                throw reason instanceof LoginLapsedException
+                        ? new BrokerException(
+                                ErrorCode.LOGIN_EXPIRED,
+                                "the token has expired, and the client did not re-authenticate")
+                        : reason;
+            });
         }
     }
 
@@ -280,21 +284,18 @@ public final class Login implements AutoCloseable {
         }
         session = next;
         principal = next.principal();
-        lapsed = false;
         state = State.ESTABLISHED;
         if (closed) {
             next.close();
         } else {
-            next.onEnd(reason -> ended(next, reason));
+            next.onEnd(this::ended);
         }
     }
 
     /** Clients re-authenticate only before their next request, so one that is waiting must be able to finish. */
-    private synchronized void ended(Session which, BrokerException reason) {
+    private synchronized void ended(BrokerException reason) {
         if (!(reason instanceof LoginLapsedException)) {
             onEnd.accept(String.valueOf(reason.getMessage()));
-        } else if (which == session) {
-            lapsed = true;
         }
     }
 

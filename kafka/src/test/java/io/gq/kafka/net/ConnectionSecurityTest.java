@@ -96,6 +96,17 @@ class ConnectionSecurityTest {
         assertThat(client.isOpen()).isFalse();
     }
 
+    @Test
+    void shouldServeNothingBetweenTheEndOfASessionAndItsAnnouncement() {
+        Client client = loggedIn();
+        logins.sessions.get(0).endUnannounced();
+
+        client.send(new MetadataRequestData(), 1);
+
+        assertThat(served).isEmpty();
+        assertThat(client.isOpen()).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"\0alice\0wrong", "bob\0alice\0correct", "alice", "\0alice\0correct\0"})
     void shouldReportAFailedLoginAndServeNothingAfterIt(String message) {

@@ -20,8 +20,8 @@ enum PlantedFault {
     SESSION_OUTLIVES_ITS_TOKEN(
             "broker",
             "security/Sessions",
-            "state.onChange(() -> open.forEach(Registered::review));",
-            "",
+            "this.objection = objection;",
+            "this.objection = Optional::empty;",
             "access",
             "none",
             "had seen the access withdrawn"),
