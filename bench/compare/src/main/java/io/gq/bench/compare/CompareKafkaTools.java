@@ -75,7 +75,7 @@ public final class CompareKafkaTools implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "SECONDS",
             description =
-                    "Time in which unmeasured runs start, half of it with transactions. Default: 1, for one run each.")
+                    "Repeat unmeasured runs on each new cluster for at least this long. Unless --commits is 0, half of the time goes to transactions. Default: 1, which gives one run of each kind.")
     int warmUpSeconds = 1;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker. Default: ${DEFAULT-VALUE}.")
