@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The clients that watch who leads. Each is told what it was not told before, at once when a leader or a topic changes; one that reads
@@ -29,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class LeaderWatches {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderWatches.class);
     private static final Duration BEAT = Duration.ofSeconds(1);
 
     private final ClusterService cluster;
@@ -46,7 +49,10 @@ final class LeaderWatches {
         for (Watch watch : watches) {
             try {
                 watch.tell(always);
-            } catch (RuntimeException e) {
+            } catch (BrokerException e) {
+                end(watch, e);
+            } catch (RuntimeException | Error e) {
+                LOG.error("watch of leaders failed unexpectedly", e);
                 end(watch, e);
             }
         }
@@ -75,7 +81,7 @@ final class LeaderWatches {
         end(watch, new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker is shutting down"));
     }
 
-    private void end(Watch watch, RuntimeException cause) {
+    private void end(Watch watch, Throwable cause) {
         if (watches.remove(watch)) {
             watch.end(cause);
         }
@@ -133,7 +139,7 @@ final class LeaderWatches {
             }
         }
 
-        synchronized void end(RuntimeException cause) {
+        synchronized void end(Throwable cause) {
             if (!ended && !out.isCancelled()) {
                 out.onError(ErrorMapping.toStatus(cause));
             }

@@ -167,7 +167,7 @@ final class WorkerStream implements WorkStream {
                 seen = steps.get();
                 try {
                     step();
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | Error e) {
                     abort(e);
                 }
             } while (!steps.compareAndSet(seen, 0));
@@ -204,7 +204,7 @@ final class WorkerStream implements WorkStream {
     }
 
     /** The end of the stream makes the worker repeat its settlements and release what it has not received. */
-    private void abort(RuntimeException failure) {
+    private void abort(Throwable failure) {
         LOG.error("worker stream failed unexpectedly", failure);
         synchronized (this) {
             finishing = true;

@@ -151,6 +151,9 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
         if (throwing && topics.contains("broken")) {
             throw new IllegalStateException("a defect");
         }
+        if (throwing && topics.contains("unlinked")) {
+            throw new LinkageError("a missing class");
+        }
         return leaders.entrySet().stream()
                 .filter(topic -> topics.isEmpty() || topics.contains(topic.getKey()))
                 .map(topic -> new TopicLeaders(

@@ -15,6 +15,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class LeaderWatchesTest {
@@ -98,10 +100,11 @@ class LeaderWatchesTest {
         }
     }
 
-    @Test
-    void shouldEndOnlyTheWatchThatFails() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"broken", "unlinked"})
+    void shouldEndOnlyTheWatchThatFails(String topic) throws Exception {
         try (FrontDoorFixture f = new FrontDoorFixture()) {
-            Watcher failing = watch(f, List.of("broken"));
+            Watcher failing = watch(f, List.of(topic));
             Watcher other = watch(f, List.of("logs"));
             assertThat(failing.next()).isEmpty();
             assertThat(other.next()).isEmpty();

@@ -93,11 +93,17 @@ class WorkerStreamTest {
         assertThat(worker.offsets(1)).containsExactly(0L, 1L);
     }
 
-    @Test
-    void shouldEndAStreamThatFailsUnexpectedlyAndLeaseNothingMoreToIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEndAStreamThatFailsUnexpectedlyAndLeaseNothingMoreToIt(boolean withError) {
         serve(QueuePolicy.DEFAULT);
         Worker worker = new Worker(1, 10);
-        worker.broken = true;
+        worker.onSend = () -> {
+            if (withError) {
+                throw new LinkageError("a missing class");
+            }
+            throw new IllegalStateException("a defect");
+        };
 
         append(first, 1);
         append(first, 1);
@@ -239,7 +245,7 @@ class WorkerStreamTest {
         final List<WorkStream.Settled> settled = new ArrayList<>();
         final CompletableFuture<@Nullable ErrorCode> ended = new CompletableFuture<>();
         boolean ready = true;
-        boolean broken;
+        Runnable onSend = () -> {};
         int messages;
         long leasedAtMs;
 
@@ -275,9 +281,7 @@ class WorkerStreamTest {
 
         @Override
         public void send(WorkStream.@Nullable Delivery delivery, List<WorkStream.Settled> results) {
-            if (broken) {
-                throw new IllegalStateException("a defect");
-            }
+            onSend.run();
             messages++;
             settled.addAll(results);
             if (delivery != null) {
