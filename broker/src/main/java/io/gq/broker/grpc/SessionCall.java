@@ -43,6 +43,7 @@ final class SessionCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         return new SimpleForwardingServerCallListener<>(handler) {
             @Override
             public void onMessage(Q message) {
+                shared.ended().ifPresent(SessionCall.this::terminate);
                 if (!terminated) {
                     super.onMessage(message);
                 }
@@ -82,8 +83,14 @@ final class SessionCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     @Override
     public synchronized void sendMessage(A message) {
-        if (!terminated) {
+        if (terminated) {
+            return;
+        }
+        try {
             super.sendMessage(message);
+        } catch (Error e) {
+            terminated = true; // gRPC has closed the call, and would reject the handler's attempt to do so
+            throw e;
         }
     }
 

@@ -7,6 +7,7 @@ import io.gq.core.time.Scheduler;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ final class SharedSession {
     private final Principal principal;
     private final Set<Consumer<BrokerException>> listeners = new HashSet<>();
     private String bearer;
-    private Session session;
+    private volatile Session session;
     private int users = 1;
     private @Nullable BrokerException ended;
 
@@ -40,6 +41,11 @@ final class SharedSession {
 
     Principal principal() {
         return principal;
+    }
+
+    /** Can report the end before the listeners learn of it. */
+    Optional<BrokerException> ended() {
+        return session.ended();
     }
 
     /** Adds a user if the session was started or last renewed with this bearer value, and is still valid. */

@@ -88,7 +88,7 @@ final class Sessions {
 
         private final Set<Consumer<BrokerException>> listeners = ConcurrentHashMap.newKeySet();
         private volatile @Nullable BrokerException ended;
-        /** The last image in which a review found the session valid. */
+        /** The last image in which the session was found valid. */
         private volatile @Nullable SecurityImage upheldIn;
 
         Registered(
@@ -116,9 +116,7 @@ final class Sessions {
         @Override
         public Optional<BrokerException> ended() {
             BrokerException cause = ended;
-            return cause != null || state.image() == upheldIn
-                    ? Optional.ofNullable(cause)
-                    : verdict().map(Verdict::error);
+            return cause != null ? Optional.of(cause) : pendingVerdict().map(Verdict::error);
         }
 
         @Override
@@ -130,13 +128,13 @@ final class Sessions {
 
         @Override
         public void close() {
-            open.remove(this);
             listeners.clear();
+            pendingVerdict().ifPresent(this::endAudited);
+            open.remove(this);
         }
 
         void review() {
-            SecurityImage image = state.image();
-            verdict().ifPresentOrElse(this::endAudited, () -> upheldIn = image);
+            verdict().ifPresent(this::endAudited);
             if (expiry.filter(end -> !clock.instant().isBefore(end)).isEmpty()) {
                 return;
             }
@@ -147,13 +145,22 @@ final class Sessions {
             }
         }
 
+        private Optional<Verdict> pendingVerdict() {
+            return state.image() == upheldIn ? Optional.empty() : verdict();
+        }
+
         private Optional<Verdict> verdict() {
-            return objection
+            SecurityImage image = state.image();
+            Optional<Verdict> verdict = objection
                     .get()
                     .map(reason -> new Verdict(ErrorCode.UNAUTHENTICATED, reason))
                     .or(() -> Optional.ofNullable(doubt)
                             .flatMap(Supplier::get)
                             .map(reason -> new Verdict(ErrorCode.LOGIN_EXPIRED, reason)));
+            if (verdict.isEmpty()) {
+                upheldIn = image;
+            }
+            return verdict;
         }
 
         private void endAudited(Verdict verdict) {

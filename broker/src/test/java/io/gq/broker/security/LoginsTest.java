@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.ErrorCode;
+import io.gq.core.security.AuditEvent;
 import io.gq.core.security.ScramExchange;
 import io.gq.core.security.ScramMechanism;
 import io.gq.core.security.SecurityMode;
@@ -153,6 +154,20 @@ class LoginsTest {
         security.announcing = true;
         security.admin.createUser(BROKER, User.named("bo"), null).join();
         assertThat(announced).containsExactly(ErrorCode.UNAUTHENTICATED);
+    }
+
+    @Test
+    void shouldAuditARevokedSessionThatIsClosedBeforeItsReview() {
+        Session session = logins.password(LOCAL, "ann", PASSWORD).join();
+        security.announcing = false;
+        security.admin.alterUser(BROKER, "ann", UserChange.disable(true)).join();
+
+        session.close();
+
+        assertThat(security.audit)
+                .filteredOn(event -> event.kind() == AuditEvent.Kind.SESSION_END)
+                .extracting(AuditEvent::detail)
+                .containsExactly("the user is disabled");
     }
 
     @Test
