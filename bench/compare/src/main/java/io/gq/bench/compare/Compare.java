@@ -68,10 +68,9 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--port-offset",
             paramLabel = "P",
-            defaultValue = "20000",
             description =
-                    "Added to every port: gq as in start-cluster.sh, Kafka 9191+n and 9291+n, the floor 9391+n. Default: 20000.")
-    int portOffset = 20000;
+                    "Added to every port: gq as in start-cluster.sh, Kafka 9191+n and 9291+n, the floor 9391+n. Default: ${DEFAULT-VALUE}.")
+    int portOffset = 12_000;
 
     @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Where data and logs go.")
     Path dir = Path.of("");

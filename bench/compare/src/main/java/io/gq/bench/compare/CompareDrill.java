@@ -92,9 +92,9 @@ public final class CompareDrill implements Callable<Integer> {
     @Option(
             names = "--port-offset",
             paramLabel = "P",
-            defaultValue = "20000",
-            description = "Added to every port: gq as in start-cluster.sh, Kafka 9191+n and 9291+n. Default: 20000.")
-    int portOffset = 20000;
+            description =
+                    "Added to every port: gq as in start-cluster.sh, Kafka 9191+n and 9291+n. Default: ${DEFAULT-VALUE}.")
+    int portOffset = 12_000;
 
     @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Where data and logs go.")
     Path dir = Path.of("");

@@ -83,9 +83,9 @@ public final class CompareQueues implements Callable<Integer> {
     @Option(
             names = "--port-offset",
             paramLabel = "P",
-            defaultValue = "20000",
-            description = "Added to every port: gq as in start-cluster.sh, the others 9391 to 9694. Default: 20000.")
-    int portOffset = 20000;
+            description =
+                    "Added to every port: gq as in start-cluster.sh, the others 9391 to 9694. Default: ${DEFAULT-VALUE}.")
+    int portOffset = 12_000;
 
     @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Where data goes while it runs.")
     Path dir = Path.of("");
