@@ -4,6 +4,7 @@ import contextlib
 import os
 import signal
 import threading
+import uuid
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -93,6 +94,13 @@ def test_acknowledged_jobs_survive_a_paused_broker_a_killed_leader_and_a_killed_
     assert BROKERS[observer].depth(queue)["acknowledged"] == len(acknowledged) + 3
 
     # A new queue needs the dead broker, which is an outage to wait out and not a mistake.
-    eventually(lambda: not all(broker["alive"] for broker in BROKERS[observer].api("GET", "/brokers")["items"]))
-    with pytest.raises(gq.UnavailableError, match="replicas: 3"):
-        gq.Client(f"{queue}-new", url=BROKERS[observer].url, retry_timeout=2).enqueue("square", 1)
+    # The controller still assigns replicas to it for a few seconds after the API lists it as down.
+    def rejection() -> str:
+        name = f"{queue}-{uuid.uuid4().hex[:8]}"
+        try:
+            gq.Client(name, url=BROKERS[observer].url, retry_timeout=2).enqueue("square", 1)
+        except gq.UnavailableError as error:
+            return str(error)
+        return ""
+
+    eventually(lambda: "replicas: 3" in rejection())
