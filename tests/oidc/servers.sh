@@ -33,8 +33,9 @@ start_brokers() (
     export "GQ_LISTENERS_${listener}_PROTOCOL=tls" "GQ_LISTENERS_${listener}_TLS_CA_FILE=$GQ_TLS_CA" \
       "GQ_LISTENERS_${listener}_TLS_CERT_FILE=$WORK/keys/broker.crt" "GQ_LISTENERS_${listener}_TLS_KEY_FILE=$WORK/keys/broker.key"
   done
-  # kafkajs rejoins its group when a leader changes, which would count as a rebalance. So a short stall on a busy machine must not move leaders.
-  export GQ_MESH_SILENCE=2s GQ_MESH_SILENCE_MAX=2s
+  # kafkajs rejoins its group when a leader changes, which would count as a rebalance. So neither a short stall on a busy machine nor
+  # leader balancing may move a leader.
+  export GQ_MESH_SILENCE=2s GQ_MESH_SILENCE_MAX=2s GQ_BALANCE_ENABLED=false
   GQ_PEER_IDENTITIES=broker GQ_LISTENERS_GRPC_TLS_CLIENT_AUTH=optional GQ_LISTENERS_KAFKA_TLS_CLIENT_AUTH=none \
     GQ_SECURITY_MODE=enforced GQ_SECURITY_ADMIN_PASSWORD_FILE=$WORK/admin.password \
     "$GQ_ROOT/scripts/start-cluster.sh" --nodes 3 --dir "$DIR" --port-offset "$OFFSET" --timeout 180 >> cluster.log
