@@ -82,6 +82,7 @@ records=$(gq-admin list-backups --from "$location/bulk" --point 1 -o json | jq -
 gq-admin create-queue tasks --partitions 100 --timeout 60s >&2
 seq 1000000 | gq produce tasks --rate 500 2> /dev/null &
 gq consume --queue tasks > "$WORK/consumed" 2> /dev/null &
+touch "$WORK/points" # the loop below may read it before the background command creates it
 gq-admin backup --to "$location/queues" --follow --interval 2s -o json > "$WORK/points" &
 backup=$!
 until [ "$(grep -c pause_ms "$WORK/points")" -ge 10 ]; do
