@@ -92,7 +92,7 @@ final class ConnectionQuota {
             reserved = requests.reserve(1)
                     .and(connections.reserve(1))
                     .and(produced.reserve(bytes))
-                    .and(isFetch(api) ? reserveFetch(bytesLimiter(api)) : Delay.NONE);
+                    .and(Request.isFetch(api) ? reserveFetch(bytesLimiter(api)) : Delay.NONE);
         }
         return reserved.remainingNanos();
     }
@@ -124,7 +124,7 @@ final class ConnectionQuota {
             return;
         }
         RateLimiter bytes = bytesLimiter(api);
-        if (isFetch(api) && bytes.isLimited() && handlerState.fetchBytesMax() > 0) {
+        if (Request.isFetch(api) && bytes.isLimited() && handlerState.fetchBytesMax() > 0) {
             bytes.charge(response.size(new ObjectSerializationCache(), request.version()));
         }
         long debt = Math.max(bytes.debtNanos(), limiter(QuotaKey.REQUEST_RATE).debtNanos());
@@ -138,15 +138,11 @@ final class ConnectionQuota {
         }
     }
 
-    private static boolean isFetch(ApiKeys api) {
-        return api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH;
-    }
-
     private RateLimiter bytesLimiter(ApiKeys api) {
         if (api == ApiKeys.PRODUCE) {
             return limiter(QuotaKey.PRODUCER_BYTE_RATE);
         }
-        return isFetch(api) ? limiter(QuotaKey.CONSUMER_BYTE_RATE) : RateLimiter.UNLIMITED;
+        return Request.isFetch(api) ? limiter(QuotaKey.CONSUMER_BYTE_RATE) : RateLimiter.UNLIMITED;
     }
 
     private RateLimiter limiter(QuotaKey key) {

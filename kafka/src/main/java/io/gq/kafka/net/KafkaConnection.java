@@ -379,6 +379,13 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private ApiMessage responseOf(Exchange exchange) {
+        if (Request.isFetch(exchange.request().api().key())) {
+            // Disabling a user also fails its waiting fetches for lack of permission, which can overtake the end of the
+            // session.
+            gate.login().revocation().ifPresent(reason -> {
+                throw new CloseConnectionException(reason);
+            });
+        }
         try {
             return exchange.response().join();
         } catch (CompletionException | CancellationException e) {

@@ -91,6 +91,10 @@ record Request(
                 false);
     }
 
+    static boolean isFetch(ApiKeys key) {
+        return key == ApiKeys.FETCH || key == ApiKeys.SHARE_FETCH;
+    }
+
     boolean isProduce() {
         return api.key() == ApiKeys.PRODUCE;
     }

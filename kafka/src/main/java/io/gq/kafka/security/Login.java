@@ -142,6 +142,18 @@ public final class Login implements AutoCloseable {
         return state == State.REJECTED ? Optional.of(rejection) : Optional.empty();
     }
 
+    /** Returns the reason if the session has ended in a way that also ends its waiting requests. */
+    public Optional<String> revocation() {
+        return Optional.ofNullable(session).flatMap(Session::ended).flatMap(Login::revocation);
+    }
+
+    /** Clients re-authenticate only before their next request, so one that is waiting must be able to finish. */
+    private static Optional<String> revocation(BrokerException reason) {
+        return reason instanceof LoginLapsedException
+                ? Optional.empty()
+                : Optional.of(String.valueOf(reason.getMessage()));
+    }
+
     /**
      * Prepares for a request that is not {@linkplain #isPublic public}.
      *
@@ -292,11 +304,8 @@ public final class Login implements AutoCloseable {
         }
     }
 
-    /** Clients re-authenticate only before their next request, so one that is waiting must be able to finish. */
     private synchronized void ended(BrokerException reason) {
-        if (!(reason instanceof LoginLapsedException)) {
-            onEnd.accept(String.valueOf(reason.getMessage()));
-        }
+        revocation(reason).ifPresent(onEnd);
     }
 
     @Override

@@ -48,6 +48,7 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -105,6 +106,25 @@ class ConnectionSecurityTest {
 
         assertThat(served).isEmpty();
         assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void shouldCloseInsteadOfRespondingToAFetchThatOutlivedItsSession() {
+        Client fetching = loggedIn();
+        Client sharing = loggedIn();
+        responses = new CompletableFuture<>();
+        fetching.send(new FetchRequestData(), 4);
+        sharing.send(new ShareFetchRequestData().setGroupId("g").setMemberId("m"), 1);
+        assertThat(served).hasSize(2);
+
+        logins.sessions.forEach(session -> session.endUnannounced());
+        responses.complete(null);
+        advance(Duration.ofMillis(100));
+
+        assertThat(clients).allSatisfy(client -> {
+            assertThat(client.outboundMessages()).isEmpty();
+            assertThat(client.isOpen()).isFalse();
+        });
     }
 
     @ParameterizedTest
@@ -230,15 +250,14 @@ class ConnectionSecurityTest {
         Client renewing = loggedIn();
         Client careless = loggedIn();
         responses = new CompletableFuture<>();
-        clients.forEach(client -> client.send(new HeartbeatRequestData(), 1));
+        clients.forEach(client -> client.send(new FetchRequestData(), 4));
 
         List.copyOf(logins.sessions).forEach(session -> session.end(new LoginLapsedException()));
         advance(Duration.ofMillis(100));
         responses.complete(null);
         advance(Duration.ofMillis(100));
 
-        clients.forEach(
-                client -> assertThat(client.receive(ApiKeys.HEARTBEAT, 1)).isNotNull());
+        clients.forEach(client -> assertThat(client.receive(ApiKeys.FETCH, 4)).isNotNull());
         renewing.handshake("PLAIN");
         renewing.authenticate("\0alice\0correct");
         clients.forEach(client -> client.send(new MetadataRequestData(), 1));
@@ -356,6 +375,7 @@ class ConnectionSecurityTest {
             Login.register(apis);
             apis.add(MetadataRequestData.class, 1, 1, ConnectionSecurityTest.this::serve);
             apis.add(HeartbeatRequestData.class, 1, 1, ConnectionSecurityTest.this::serve);
+            apis.add(ShareFetchRequestData.class, 1, 1, ConnectionSecurityTest.this::serve);
             apis.add(ProduceRequestData.class, 7, 7, ConnectionSecurityTest.this::serve);
             apis.add(FetchRequestData.class, 4, 4, ConnectionSecurityTest.this::serve);
             Address local = new Address("localhost", 0);
@@ -408,7 +428,8 @@ class ConnectionSecurityTest {
         void send(ApiMessage request, int version) {
             RequestHeaderData header =
                     new RequestHeaderData().setRequestApiKey(request.apiKey()).setRequestApiVersion((short) version);
-            ByteBuffer body = RequestUtils.serialize(header, (short) 1, request, (short) version);
+            short headerVersion = ApiKeys.forId(request.apiKey()).requestHeaderVersion((short) version);
+            ByteBuffer body = RequestUtils.serialize(header, headerVersion, request, (short) version);
             writeInbound(Unpooled.buffer().writeInt(body.remaining()).writeBytes(body));
         }
 
