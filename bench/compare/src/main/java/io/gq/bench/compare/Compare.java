@@ -104,9 +104,10 @@ public final class Compare implements Callable<Integer> {
     public Integer call() {
         PrintStream err = System.err;
         List<Row> rows = rows();
-        if (rows.isEmpty() || pairs < 0 || seconds < 0) {
-            err.println("--only: " + only + ", --pairs: " + pairs + ", --time: " + seconds
-                    + " (expected: names of rows, see --help; >= 1 each)");
+        int warmUp = warmUpSeconds != null ? warmUpSeconds : quick ? 120 : 300;
+        if (rows.isEmpty() || pairs < 0 || seconds < 0 || warmUp < 0) {
+            err.println("--only: " + only + ", --pairs: " + pairs + ", --time: " + seconds + ", --warm-up: " + warmUp
+                    + " (expected: names of rows, see --help; >= 1, >= 1, >= 0)");
             return CommandLine.ExitCode.USAGE;
         }
         Cluster gq = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
@@ -115,7 +116,7 @@ public final class Compare implements Callable<Integer> {
         Cluster floor = new FloorCluster(
                 dir.resolve("floor").toAbsolutePath(),
                 List.of(9392 + portOffset, 9393 + portOffset, 9394 + portOffset));
-        Duration clusterWarmUp = Duration.ofSeconds(warmUpSeconds == null ? quick ? 120 : 300 : warmUpSeconds);
+        Duration clusterWarmUp = Duration.ofSeconds(warmUp);
         Scale scale = new Scale(
                 Duration.ofSeconds(quick ? 5 : 10),
                 Duration.ofSeconds(seconds > 0 ? seconds : quick ? 20 : 30),

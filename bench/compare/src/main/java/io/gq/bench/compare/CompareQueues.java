@@ -69,7 +69,8 @@ public final class CompareQueues implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "Load on servers just started, before anything is measured. Default: 30; with --quick 10.")
+            description =
+                    "Load on new servers before throughput is measured. Each of the two later loads warms up for half as long. Default: 30; with --quick 10.")
     @Nullable
     Integer warmUpSeconds;
 
