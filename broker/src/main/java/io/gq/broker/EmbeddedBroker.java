@@ -6,6 +6,7 @@ import io.gq.broker.config.LoggingSetup;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.time.Scheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -15,6 +16,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -39,23 +43,29 @@ public final class EmbeddedBroker implements AutoCloseable {
     /**
      * Returns when the broker is ready.
      *
-     * @param home where its data and log lie
+     * @param home the directory for its data and log
      * @param settings "key=value" each
-     * @throws BrokerException INVALID_CONFIG, STORAGE_ERROR; NOT_READY after half a minute
+     * @throws BrokerException INVALID_CONFIG, STORAGE_ERROR; NOT_READY if it takes half a minute to join its cluster, or to become ready
      */
     public static EmbeddedBroker start(Path home, List<String> settings) throws InterruptedException {
+        return start(home, settings, PATIENCE);
+    }
+
+    static EmbeddedBroker start(Path home, List<String> settings, Duration patience) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return start(home, settings, freePort());
+                return start(home, settings, patience, freePort());
             } catch (BrokerException e) {
-                if (e.code() != ErrorCode.ADDRESS_IN_USE || attempt == ATTEMPTS) { // somebody took the port meanwhile
+                if (e.code() != ErrorCode.ADDRESS_IN_USE
+                        || attempt == ATTEMPTS) { // the port was taken after it was chosen
                     throw e;
                 }
             }
         }
     }
 
-    private static EmbeddedBroker start(Path home, List<String> settings, int port) throws InterruptedException {
+    private static EmbeddedBroker start(Path home, List<String> settings, Duration patience, int port)
+            throws InterruptedException {
         List<String> all = Stream.concat(
                         Stream.of(
                                 "listeners.raft.bind=127.0.0.1:0",
@@ -70,18 +80,51 @@ public final class EmbeddedBroker implements AutoCloseable {
         MovableTime time = new MovableTime(real.clock(), real.nanoClock(), real.scheduler());
         Broker broker = new Broker(real.withTime(time::instant, time::nanoTime, time));
         try {
-            broker.start();
-            if (!broker.awaitReady(PATIENCE)) {
+            startWithin(patience, broker, real.scheduler());
+            if (!broker.awaitReady(patience)) {
                 throw new BrokerException(
                         ErrorCode.NOT_READY,
-                        "the broker was not ready after " + PATIENCE.toSeconds() + " s; see " + LoneBroker.log(home));
+                        "the broker was not ready after " + patience.toSeconds() + " s; see " + LoneBroker.log(home));
             }
-        } catch (BrokerException | InterruptedException e) {
+        } catch (RuntimeException | InterruptedException e) {
             broker.close();
             throw e;
         }
         return new EmbeddedBroker(
                 broker, time, config.listener(Listener.GRPC).advertised().toString());
+    }
+
+    /** {@link Broker#start} waits for the other controllers indefinitely, which would hang a test. */
+    private static void startWithin(Duration patience, Broker broker, Scheduler scheduler) throws InterruptedException {
+        AtomicReference<Exception> cause = new AtomicReference<>(); // a cancelled task discards its exception
+        FutureTask<Broker> starting = new FutureTask<>(() -> {
+            try {
+                broker.start();
+                return broker;
+            } catch (InterruptedException | RuntimeException e) {
+                cause.set(e);
+                throw e;
+            }
+        });
+        Scheduler.Cancellable deadline = scheduler.after(patience, () -> starting.cancel(true));
+        starting.run(); // on this thread, so that closing the broker cannot overlap its start
+        deadline.cancel();
+        if (starting.isCancelled()) {
+            var unused = Thread.interrupted(); // the cancellation may have left the flag set
+            throw new BrokerException(
+                    ErrorCode.NOT_READY,
+                    "the broker did not join its cluster within " + patience.toSeconds()
+                            + " s; if it has other controllers, check that they have started",
+                    cause.get());
+        }
+        try {
+            starting.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof InterruptedException interrupted) {
+                throw interrupted;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
+        }
     }
 
     private static int freePort() {

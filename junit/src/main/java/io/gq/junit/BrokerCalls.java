@@ -78,7 +78,8 @@ final class BrokerCalls {
             if (cause instanceof InterruptedException) {
                 thread.interrupt();
             }
-            throw new IllegalStateException("gq broker: " + cause.getMessage(), cause);
+            throw new IllegalStateException(
+                    "gq broker: " + Objects.requireNonNullElse(cause.getMessage(), cause), cause);
         } catch (Exception e) {
             throw new IllegalStateException("gq broker: " + e, e);
         } finally {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** A single-node cluster that runs in this JVM. It stores its data in a temporary directory. */
+/** A broker that runs in this JVM, by default as a single-node cluster. It stores its data in a temporary directory. */
 public final class GqBroker implements AutoCloseable {
 
     private final Path home;
@@ -23,7 +23,7 @@ public final class GqBroker implements AutoCloseable {
      * Starts a broker and waits until it is ready. The first start in a JVM takes a few seconds; later ones take less than a second.
      *
      * @param settings broker settings, each in the form {@code key=value}
-     * @throws IllegalStateException if a setting is invalid or the broker fails to start
+     * @throws IllegalStateException if a setting is invalid or the broker fails to start, or takes more than 30 s to join its cluster or to become ready
      */
     public static GqBroker start(List<String> settings) {
         Path home;

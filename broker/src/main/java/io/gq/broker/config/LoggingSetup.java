@@ -34,8 +34,11 @@ public final class LoggingSetup {
         }
     }
 
-    /** Changes level, form and place of the whole process's log. Call once, first thing after the settings are read. */
-    public static void apply(BrokerConfig config) {
+    /**
+     * Changes the level, format and location of the whole process's log. Call it as soon as the settings are read. Embedded brokers may call it
+     * concurrently, which Logback's configuration does not support.
+     */
+    public static synchronized void apply(BrokerConfig config) {
         LoggerContext context = context();
         LoggingConfig logging = config.logging();
         GRPC.forEach(logger -> logger.setLevel(Level.SEVERE));

@@ -10,11 +10,19 @@ import io.gq.core.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -23,6 +31,13 @@ class LoggingSetupTest {
 
     @TempDir
     Path dir;
+
+    /** Logback keeps its warnings across setups, including those about the tests' class path. */
+    @BeforeEach
+    void clearEarlierWarnings() {
+        LoggingSetup.apply(BrokerConfig.defaults());
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).getStatusManager().clear();
+    }
 
     @AfterEach
     void backToDefaults() {
@@ -105,6 +120,24 @@ class LoggingSetupTest {
 
         assertThat(Files.readString(dir.resolve("broker.log")))
                 .contains("{\"topic\":\"logs\",\"partition\":3,\"", "{\"topic\":\"mail\",\"partition\":0,\"");
+    }
+
+    @Test
+    void shouldAllowConcurrentSetups() throws InterruptedException, ExecutionException, IOException {
+        BrokerConfig config = config("text");
+        List<Callable<Object>> setups = Collections.nCopies(40, Executors.callable(() -> LoggingSetup.apply(config)));
+        ExecutorService threads = Executors.newFixedThreadPool(4);
+        try {
+            for (Future<Object> setup : threads.invokeAll(setups)) {
+                setup.get();
+            }
+        } finally {
+            threads.shutdown();
+        }
+        LoggerFactory.getLogger("io.gq.some").info("after the setups");
+
+        assertThat(Files.readString(dir.resolve("broker.log"))).containsOnlyOnce("after the setups");
+        assertNoTrouble();
     }
 
     private static void assertNoTrouble() {
