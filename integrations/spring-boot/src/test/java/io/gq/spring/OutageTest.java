@@ -3,6 +3,7 @@ package io.gq.spring;
 import static io.gq.spring.Applications.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.gq.junit.GqBroker;
 import io.gq.spring.LifecycleTest.Gate;
@@ -12,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,12 +31,6 @@ class OutageTest {
     private final List<GqBroker> brokers = new ArrayList<>();
     private final Gate gate = new Gate();
 
-    /** The first start in a JVM initializes the broker's logging, which must not overlap with another start. */
-    @BeforeAll
-    static void loadBroker() {
-        GqBroker.start(List.of("groups.shards=1")).close();
-    }
-
     @AfterEach
     void stopBrokers() {
         brokers.forEach(GqBroker::close);
@@ -47,7 +41,7 @@ class OutageTest {
         List<String> controllers = IntStream.range(0, addresses.size())
                 .mapToObj(i -> (i + 1) + "@" + addresses.get(i))
                 .toList();
-        IntStream.range(0, addresses.size())
+        List<CompletableFuture<GqBroker>> starts = IntStream.range(0, addresses.size())
                 .mapToObj(i -> List.of(
                         "groups.shards=1",
                         "raft.election_timeout_min=1s",
@@ -60,8 +54,9 @@ class OutageTest {
                         "listeners.grpc.bind=" + addresses.get(i)))
                 .map(settings ->
                         CompletableFuture.supplyAsync(() -> GqBroker.start(settings), task -> new Thread(task).start()))
-                .toList()
-                .forEach(starting -> brokers.add(starting.join()));
+                .toList();
+        // One failed start makes the others time out, so report them all.
+        assertAll(starts.stream().map(starting -> () -> brokers.add(starting.join())));
     }
 
     private static void awaitHealth(ApplicationContext context, Status status) {
@@ -73,7 +68,7 @@ class OutageTest {
     @Test
     void shouldBeDownWithoutAQuorum() {
         List<String> addresses =
-                Stream.generate(Applications::unusedAddress).distinct().limit(3).toList();
+                Stream.generate(Applications::unusedAddress).limit(3).toList();
         startCluster(addresses);
         Applications.connectedTo(String.join(",", addresses)).run(context -> {
             context.getBean(JobTemplate.class).enqueue("quick", null);

@@ -7,9 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.bench.load.Driver;
 import io.gq.bench.load.Driver.RecordSender;
 import io.gq.bench.load.Driver.SenderOptions;
+import io.gq.testing.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +24,7 @@ final class FloorClusterTest {
 
     @Test
     void shouldAcknowledgeOnlyWhatAMajorityHasWritten(@TempDir Path directory) throws IOException {
-        List<Integer> ports = freePorts();
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         FloorCluster floor = new FloorCluster(directory, ports);
         try {
             floor.start();
@@ -65,14 +64,5 @@ final class FloorClusterTest {
         ProcessHandle process = ProcessHandle.of(floor.pids().get(node)).orElseThrow();
         process.destroyForcibly();
         process.onExit().join();
-    }
-
-    private static List<Integer> freePorts() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket first = new ServerSocket(0, 1, loopback);
-                ServerSocket second = new ServerSocket(0, 1, loopback);
-                ServerSocket third = new ServerSocket(0, 1, loopback)) {
-            return List.of(first.getLocalPort(), second.getLocalPort(), third.getLocalPort());
-        }
     }
 }

@@ -20,12 +20,11 @@ import io.gq.client.queue.NewQueue;
 import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.Tenant;
 import io.gq.docs.Words;
+import io.gq.testing.Ports;
 import io.gq.testing.TestCertificates;
 import io.gq.testing.TestProvider;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,7 +63,7 @@ final class MetricsSample {
     /** Some metrics exist only while a feature is in use. Fails if any metric named in the source stays absent. */
     static String scrape(Path home) throws IOException, InterruptedException {
         List<String> registered = registered();
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + Ports.free();
         URI metrics = URI.create("http://" + address + "/metrics");
         List<String> settings = new ArrayList<>(tlsListener(home));
         settings.addAll(List.of("http.enabled=true", "listeners.http.bind=" + address, "groups.shards=1"));
@@ -166,12 +165,6 @@ final class MetricsSample {
     private static String get(URI uri) throws IOException {
         try (InputStream in = uri.toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 }
