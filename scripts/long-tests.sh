@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the integration tests that take minutes each, which mvn verify leaves out: brokers killed, wiped and restarted again and
-# again, under load.
+# again under load, and faults planted in the simulation.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cd "$GQ_ROOT"
@@ -20,7 +20,7 @@ EOF
 classes=()
 while read -r file; do
   classes+=("$(basename "$file" .java)")
-done < <(grep -rlF '@Tag("long")' tests/it/src/test/java tests/features/src/test/java | LC_ALL=C sort)
+done < <(grep -rlF '@Tag("long")' tests/{it,features,simulation}/src/test/java | LC_ALL=C sort)
 
 part=
 list=false
@@ -51,5 +51,5 @@ if $list; then
   exit 0
 fi
 # One module at a time: two clusters under load miss their deadlines on a small machine.
-exec mvn -B -T1 -Djacoco.skip -pl tests/it,tests/features -am -Dtest="$(IFS=, && echo "${classes[*]}")" -Dgroups=long -DexcludedGroups= \
+exec mvn -B -T1 -Djacoco.skip -pl tests/it,tests/features,tests/simulation -am -Dtest="$(IFS=, && echo "${classes[*]}")" -Dgroups=long -DexcludedGroups= \
   -Dsurefire.failIfNoSpecifiedTests=false -Dsurefire.reportNameSuffix=long verify

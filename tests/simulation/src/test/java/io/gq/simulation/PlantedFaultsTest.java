@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Any change of the code changes every seed's history, so each fault must be found within a range of seeds, and not by a particular one. */
 @Tag("node")
+@Tag("long")
 final class PlantedFaultsTest {
 
     @ParameterizedTest
