@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -49,9 +50,10 @@ final class RatisAloneTest {
             server.groupManagement(GroupManagementRequest.newAdd(
                     ClientId.randomId(), server.getId(), callIds++, RaftGroup.valueOf(GROUP, SELF, OTHER), false));
 
-            assertThat(server.getDivision(GROUP).getInfo().isFollower())
+            // The other voter never answers, so this one starts an election as soon as its timeout expires.
+            assertThat(server.getDivision(GROUP).getInfo().getCurrentRole())
                     .as("although it was not told to format")
-                    .isTrue();
+                    .isIn(RaftPeerRole.FOLLOWER, RaftPeerRole.CANDIDATE);
             assertThat(server.getDivision(GROUP).getRaftConf().getCurrentPeers())
                     .hasSize(2);
         }
