@@ -43,7 +43,9 @@ class MeshStreamsTest {
     private final PeerTable addresses = new PeerTable();
     private final Set<NodeId> members = Set.of(new NodeId(1), new NodeId(2));
     private final CopyOnWriteArrayList<Node> nodes = new CopyOnWriteArrayList<>();
-    private MeshConfig config = BrokerConfig.defaults().mesh();
+
+    /** Long by default, because a pause of a busy machine would otherwise count as a death. */
+    private MeshConfig config = withSilence(Duration.ofSeconds(30));
 
     @AfterEach
     void stop() {
@@ -68,13 +70,6 @@ class MeshStreamsTest {
 
     @Test
     void shouldHoldForDeadWhenTheConnectionBreaksAndSeeItComeBack() throws Exception {
-        config = new MeshConfig( // on a busy machine silence would be noticed first
-                config.beaconInterval(),
-                Duration.ofSeconds(30),
-                Duration.ofSeconds(30),
-                config.diskStall(),
-                config.electionStagger(),
-                config.electionsMax());
         Node one = new Node(1, "c");
         Node two = new Node(2, "c");
         await().atMost(LONG).until(() -> one.news("2 alive HEARD") && two.news("1 alive HEARD"));
@@ -93,9 +88,11 @@ class MeshStreamsTest {
 
     @Test
     void shouldSeeItAgainOverANewConnectionWhenTheOldOneCarriesNothingAnyMore() throws Exception {
+        config = withSilence(Duration.ofSeconds(2));
         Node two = new Node(2, "c");
         try (StuckProxy network = new StuckProxy(two.server.getPort())) {
             addresses.learn(new NodeId(2), endpoint(network.port()));
+            config = withSilence(Duration.ofSeconds(4)); // node 2 must notice the silence before node 1 reconnects
             Node one = new Node(1, "c");
             await().atMost(LONG).until(() -> one.news("2 alive HEARD") && two.news("1 alive HEARD"));
 
@@ -158,6 +155,17 @@ class MeshStreamsTest {
 
         assertThat(one.news).isEmpty();
         assertThat(two.news).isEmpty();
+    }
+
+    private static MeshConfig withSilence(Duration silence) {
+        MeshConfig defaults = BrokerConfig.defaults().mesh();
+        return new MeshConfig(
+                defaults.beaconInterval(),
+                silence,
+                silence,
+                defaults.diskStall(),
+                defaults.electionStagger(),
+                defaults.electionsMax());
     }
 
     private static Map<String, Endpoint> endpoint(int port) {

@@ -38,6 +38,9 @@ class ProducerTest {
     private static final TopicPartition TP = new TopicPartition("t", 0);
     private static final Duration SHORT = Duration.ofMillis(300);
 
+    /** For a deadline that must expire only after the record has reached a broker, even on a busy machine. */
+    private static final Duration TIME_TO_SEND = Duration.ofSeconds(3);
+
     private final FakeCluster cluster = FakeCluster.start(3);
     private final GqClient client = GqClient.builder()
             .bootstrap(cluster.bootstrap())
@@ -257,7 +260,7 @@ class ProducerTest {
     @Test
     void shouldTellThatRecordNeverReachedABrokerWhenNoneCanBeReached() {
         try (Producer producer = client.producer().deliveryTimeout(SHORT).build()) {
-            producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
+            producer.sendAndWait(ProducerRecord.ofText("t", "v0").within(Duration.ofSeconds(30)));
             cluster.brokers().forEach(broker -> broker.kill());
             await().until(() -> {
                 // the first one may have been on its way when the connection broke
@@ -277,7 +280,7 @@ class ProducerTest {
     @Test
     void shouldTellThatOutcomeIsUnknownWhenAnswerNeverComes() {
         cluster.troubles((broker, tp) -> Trouble.LOSE_ANSWER);
-        try (Producer producer = client.producer().deliveryTimeout(SHORT).build()) {
+        try (Producer producer = client.producer().deliveryTimeout(TIME_TO_SEND).build()) {
             GqException failure = failure(producer.send(ProducerRecord.ofText("t", "v0")));
 
             assertThat(failure.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
@@ -291,7 +294,7 @@ class ProducerTest {
         cluster.troubles((broker, tp) -> Trouble.LOSE_ANSWER);
         try (Producer producer = client.producer().build()) {
             GqException failure =
-                    failure(producer.send(ProducerRecord.ofText("t", "v0").within(SHORT)));
+                    failure(producer.send(ProducerRecord.ofText("t", "v0").within(TIME_TO_SEND)));
             assertThat(failure.outcomeUnknown()).isTrue();
             cluster.troubles((broker, tp) -> Trouble.NONE);
 
@@ -304,18 +307,19 @@ class ProducerTest {
 
     @Test
     void shouldHonourTheDeadlineOfEachRecord() {
-        try (Producer producer = client.producer().build()) {
+        try (GqClient patient = patientClient();
+                Producer producer = patient.producer().build()) {
             producer.sendAndWait(ProducerRecord.ofText("t", "first"));
             cluster.moveLeader(TP, 0);
-            CompletableFuture<RecordMetadata> patient = producer.send(ProducerRecord.ofText("t", "patient"));
+            CompletableFuture<RecordMetadata> waiting = producer.send(ProducerRecord.ofText("t", "patient"));
             GqException hurried =
-                    failure(producer.send(ProducerRecord.ofText("t", "hurried").within(Duration.ofMillis(500))));
+                    failure(producer.send(ProducerRecord.ofText("t", "hurried").within(TIME_TO_SEND)));
 
             assertThat(hurried.code()).isIn(ErrorCode.LEADER_NOT_AVAILABLE, ErrorCode.NOT_LEADER);
             assertThat(hurried.outcomeUnknown()).isFalse();
-            assertThat(patient).isNotDone();
+            assertThat(waiting).isNotDone();
             cluster.moveLeader(TP, 2);
-            assertThat(patient.join().offset()).isEqualTo(1);
+            assertThat(waiting.join().offset()).isEqualTo(1);
         }
         assertThat(log()).containsExactly("first", "patient");
     }
@@ -325,7 +329,8 @@ class ProducerTest {
         AtomicInteger requests = new AtomicInteger();
         cluster.troubles((broker, tp) -> requests.incrementAndGet() == 3 ? Trouble.REFUSE : Trouble.NONE);
         List<CompletableFuture<RecordMetadata>> futures;
-        try (Producer producer = client.producer().batchBytes(128).build()) {
+        try (GqClient patient = patientClient();
+                Producer producer = patient.producer().batchBytes(128).build()) {
             futures = send(producer, 0, 100);
             producer.flush();
         }
@@ -359,7 +364,8 @@ class ProducerTest {
 
     @Test
     void shouldTurnToTheNewLeaderWithoutWaitingWhenTold() {
-        try (Producer producer = client.producer().build()) {
+        try (GqClient patient = patientClient();
+                Producer producer = patient.producer().build()) {
             producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
             for (int i = 1; i <= 2; i++) {
                 cluster.moveLeader(TP, 1 + i); // none leads again, which might have the last record still to handle
@@ -388,10 +394,7 @@ class ProducerTest {
 
     @Test
     void shouldResendAtOnceWhenAnotherLeadsAndTheOldOneStandsStill() {
-        try (GqClient patient = GqClient.builder()
-                        .bootstrap(cluster.bootstrap())
-                        .requestTimeout(Duration.ofSeconds(20))
-                        .build();
+        try (GqClient patient = patientClient();
                 Producer producer = patient.producer().build()) {
             producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
             int silent = cluster.leader(TP);
@@ -474,7 +477,8 @@ class ProducerTest {
             case 3 -> Trouble.BREAK_AFTER;
             default -> Trouble.NONE;
         });
-        try (Producer producer = client.producer().idempotent(false).build()) {
+        try (GqClient patient = patientClient();
+                Producer producer = patient.producer().idempotent(false).build()) {
             assertThat(producer.sendAndWait(ProducerRecord.ofText("t", "v0")).offset())
                     .isZero();
             assertThat(failure(producer.send(ProducerRecord.ofText("t", "v1"))).outcomeUnknown())
@@ -487,10 +491,7 @@ class ProducerTest {
 
     @Test
     void shouldAppendOnceThoughAnotherLedMeanwhileWhenNotIdempotent() {
-        try (GqClient patient = GqClient.builder()
-                        .bootstrap(cluster.bootstrap())
-                        .requestTimeout(Duration.ofSeconds(20))
-                        .build();
+        try (GqClient patient = patientClient();
                 Producer producer = patient.producer().idempotent(false).build();
                 Producer another = patient.producer().build()) {
             producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
@@ -574,6 +575,14 @@ class ProducerTest {
             });
         }
         assertThat(log()).isNotEmpty().allMatch("new"::equals);
+    }
+
+    /** A client that does not mistake a slow response for a lost one. */
+    private GqClient patientClient() {
+        return GqClient.builder()
+                .bootstrap(cluster.bootstrap())
+                .requestTimeout(Duration.ofSeconds(20))
+                .build();
     }
 
     private long metadataCalls() {

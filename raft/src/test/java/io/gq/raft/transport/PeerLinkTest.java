@@ -191,16 +191,21 @@ final class PeerLinkTest {
             link.attach(rooms::incrementAndGet);
             try (RawPeer.Accepted connection = peer.accept().hello()) {
                 await().until(link::isUp);
-                link.renewWhereStuck();
+                await("an idle link stays up").during(Duration.ofMillis(900)).until(() -> {
+                    link.renewWhereStuck();
+                    return link.isUp();
+                });
+
+                long sent = System.nanoTime();
                 Result due = append(link, EMPTY);
-                link.renewWhereStuck();
-                await().during(Duration.ofMillis(700))
-                        .atMost(Duration.ofSeconds(5))
-                        .until(link::isUp);
-                assertThat(due).as("nothing was due, or not for long").isNotDone();
+                await().until(() -> {
+                    link.renewWhereStuck();
+                    return due.isDone();
+                });
 
-                link.renewWhereStuck();
-
+                assertThat(Duration.ofNanos(System.nanoTime() - sent))
+                        .as("how long the response was overdue")
+                        .isGreaterThan(Duration.ofMillis(500));
                 assertThat(due.failure()).contains("was lost");
                 assertThat(connection.ends()).isTrue();
             }

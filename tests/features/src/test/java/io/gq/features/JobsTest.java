@@ -162,7 +162,7 @@ class JobsTest {
                             "leased",
                             "leased",
                             true,
-                            Duration.ofMillis(500),
+                            Duration.ofMinutes(1),
                             5,
                             Duration.ofMillis(1),
                             Duration.ofMillis(1),
@@ -171,6 +171,7 @@ class JobsTest {
             try (QueueConsumer slow = client.queueConsumer("leased").build();
                     QueueConsumer other = client.queueConsumer("leased").build()) {
                 QueueRecord first = slow.poll(LONG, 1).get(0);
+                slow.extend(first, Duration.ofMillis(1)).join();
                 QueueRecord second = other.poll(LONG, 1).get(0);
                 assertThat(jobs.status("report").orElseThrow().attempts()).isEqualTo(2);
                 assertThat(slow.acknowledge(first, "late"))

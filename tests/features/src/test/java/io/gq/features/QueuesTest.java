@@ -183,7 +183,7 @@ class QueuesTest {
                             "slow",
                             "slow",
                             true,
-                            Duration.ofMillis(500),
+                            Duration.ofMinutes(1),
                             5,
                             Duration.ofMillis(1),
                             Duration.ofMillis(1),
@@ -191,6 +191,7 @@ class QueuesTest {
             try (QueueConsumer slow = client.queueConsumer("slow").build();
                     QueueConsumer other = client.queueConsumer("slow").build()) {
                 QueueRecord first = slow.poll(LONG, 1).get(0);
+                slow.extend(first, Duration.ofMillis(1)).join();
                 QueueRecord again = other.poll(LONG, 1).get(0);
 
                 assertThat(again.valueText()).isEqualTo("before");
