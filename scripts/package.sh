@@ -230,14 +230,14 @@ if ! alone true; then
   exit 3
 fi
 step "running the tour with three brokers"
-alone tour "$(basename "$(tree)")"
+alone tour "$(basename "$(tree)")" || fail "the tour failed" # gq exits with 3 too, which here means "skipped"
 if ! alone overlay; then
   say "skipping the remaining checks: cannot mount an overlay of /"
   exit 3
 fi
 if command -v dpkg > /dev/null; then
   step "installing, running, removing and purging the Debian package"
-  alone deb "$(echo "$target"/gq_*.deb)"
+  alone deb "$(echo "$target"/gq_*.deb)" || fail "the Debian package failed its check"
 fi
 if ! $SHORT; then
   step "building examples/own-project against a temporary Maven repository"
@@ -260,5 +260,5 @@ if [ "$(id -u)" != 0 ] || ! command -v buildah > /dev/null || ! command -v runc 
 fi
 step "building and running the container image"
 mkdir "$WORK/container"
-alone "$GQ_ROOT/dist/check/container.sh" "$(tree)" "$WORK/container"
+alone "$GQ_ROOT/dist/check/container.sh" "$(tree)" "$WORK/container" || fail "the container image failed its check"
 step "passed"
