@@ -1,6 +1,11 @@
 package io.gq.client.producer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.gq.client.producer.ProducerFixtures.TP;
+import static io.gq.client.producer.ProducerFixtures.failure;
+import static io.gq.client.producer.ProducerFixtures.log;
+import static io.gq.client.producer.ProducerFixtures.patientClient;
+import static io.gq.client.producer.ProducerFixtures.text;
+import static io.gq.client.producer.ProducerFixtures.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -10,32 +15,26 @@ import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.fake.FakeCluster;
 import io.gq.client.fake.Trouble;
-import io.gq.client.internal.Errors;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.Compression;
 import io.gq.testing.Seeds;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProducerTest {
 
-    private static final TopicPartition TP = new TopicPartition("t", 0);
     private static final Duration SHORT = Duration.ofMillis(300);
 
     /** For a deadline that must expire only after the record has reached a broker, even on a busy machine. */
@@ -69,7 +68,7 @@ class ProducerTest {
                 assertThat(futures.get(i).join().offset()).isEqualTo(i);
             }
         }
-        assertThat(log()).isEqualTo(values(0, 1000));
+        assertThat(log(cluster)).isEqualTo(values(0, 1000));
         assertThat(cluster.batchCount(TP)).as("records travel together").isLessThan(500);
     }
 
@@ -169,7 +168,7 @@ class ProducerTest {
             }
             assertThat(producer.bufferedBytes()).isZero();
         }
-        assertThat(log()).isEqualTo(values(0, 10_000));
+        assertThat(log(cluster)).isEqualTo(values(0, 10_000));
     }
 
     @ParameterizedTest
@@ -189,7 +188,7 @@ class ProducerTest {
             }
             assertThat(producer.bufferedBytes()).isZero();
         }
-        assertThat(log()).isEqualTo(values(0, 2000));
+        assertThat(log(cluster)).isEqualTo(values(0, 2000));
     }
 
     @Test
@@ -286,7 +285,7 @@ class ProducerTest {
             assertThat(failure.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
             assertThat(failure.outcomeUnknown()).isTrue();
         }
-        assertThat(log()).containsExactly("v0");
+        assertThat(log(cluster)).containsExactly("v0");
     }
 
     @Test
@@ -302,12 +301,12 @@ class ProducerTest {
                 producer.sendAndWait(ProducerRecord.ofText("t", "v" + i));
             }
         }
-        assertThat(log()).isEqualTo(values(0, 4));
+        assertThat(log(cluster)).isEqualTo(values(0, 4));
     }
 
     @Test
     void shouldHonourTheDeadlineOfEachRecord() {
-        try (GqClient patient = patientClient();
+        try (GqClient patient = patientClient(cluster);
                 Producer producer = patient.producer().build()) {
             producer.sendAndWait(ProducerRecord.ofText("t", "first"));
             cluster.moveLeader(TP, 0);
@@ -321,7 +320,7 @@ class ProducerTest {
             cluster.moveLeader(TP, 2);
             assertThat(waiting.join().offset()).isEqualTo(1);
         }
-        assertThat(log()).containsExactly("first", "patient");
+        assertThat(log(cluster)).containsExactly("first", "patient");
     }
 
     @Test
@@ -329,7 +328,7 @@ class ProducerTest {
         AtomicInteger requests = new AtomicInteger();
         cluster.troubles((broker, tp) -> requests.incrementAndGet() == 3 ? Trouble.REFUSE : Trouble.NONE);
         List<CompletableFuture<RecordMetadata>> futures;
-        try (GqClient patient = patientClient();
+        try (GqClient patient = patientClient(cluster);
                 Producer producer = patient.producer().batchBytes(128).build()) {
             futures = send(producer, 0, 100);
             producer.flush();
@@ -345,7 +344,7 @@ class ProducerTest {
             }
         }
         assertThat(refused).isPositive();
-        assertThat(log()).isEqualTo(acknowledged);
+        assertThat(log(cluster)).isEqualTo(acknowledged);
     }
 
     @Test
@@ -359,94 +358,7 @@ class ProducerTest {
 
             assertThat(futures).allSatisfy(f -> assertThat(f).isCompleted());
         }
-        assertThat(log()).isEqualTo(values(0, 50));
-    }
-
-    @Test
-    void shouldTurnToTheNewLeaderWithoutWaitingWhenTold() {
-        try (GqClient patient = patientClient();
-                Producer producer = patient.producer().build()) {
-            producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
-            for (int i = 1; i <= 2; i++) {
-                cluster.moveLeader(TP, 1 + i); // none leads again, which might have the last record still to handle
-                producer.sendAndWait(ProducerRecord.ofText("t", "v" + i));
-            }
-        }
-        assertThat(log()).isEqualTo(values(0, 3));
-        assertThat(cluster.duplicates(TP)).isZero();
-    }
-
-    @Test
-    void shouldTurnToTheNewLeaderWhenTheOldOneFallsSilent() {
-        try (Producer producer = client.producer().build()) {
-            producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
-            int silent = cluster.leader(TP);
-            cluster.broker(silent).freeze();
-            CompletableFuture<RecordMetadata> waiting = producer.send(ProducerRecord.ofText("t", "v1"));
-            cluster.failOver(silent);
-
-            assertThat(waiting.join().offset()).isEqualTo(1);
-            cluster.broker(silent).unfreeze();
-            producer.sendAndWait(ProducerRecord.ofText("t", "v2"));
-        }
-        assertThat(log()).isEqualTo(values(0, 3));
-    }
-
-    @Test
-    void shouldResendAtOnceWhenAnotherLeadsAndTheOldOneStandsStill() {
-        try (GqClient patient = patientClient();
-                Producer producer = patient.producer().build()) {
-            producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
-            int silent = cluster.leader(TP);
-            cluster.broker(silent).freeze();
-            List<CompletableFuture<RecordMetadata>> waiting = new ArrayList<>();
-            for (int i = 1; i <= 5; i++) {
-                waiting.add(producer.send(ProducerRecord.ofText("t", "v" + i)));
-            }
-            cluster.failOver(silent);
-
-            waiting.forEach(future -> assertThat(future).succeedsWithin(Duration.ofSeconds(5)));
-            cluster.broker(silent).unfreeze();
-            producer.sendAndWait(ProducerRecord.ofText("t", "v6"));
-        }
-        assertThat(log()).isEqualTo(values(0, 7));
-    }
-
-    @Test
-    void shouldSayWhichReplicasAreMissingWhenThereIsNoQuorum() {
-        try (Producer producer =
-                client.producer().deliveryTimeout(Duration.ofSeconds(2)).build()) {
-            producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
-            cluster.loseQuorum(TP, "t-0: 1 of 3 replicas alive, missing nodes [2, 3]");
-            cluster.broker(cluster.leader(TP)).kill();
-            failure(producer.send(ProducerRecord.ofText("t", "perhaps on its way when the broker died")));
-
-            GqException refused = failure(producer.send(ProducerRecord.ofText("t", "v1")));
-
-            assertThat(refused.code()).as(refused.toString()).isEqualTo(ErrorCode.NO_QUORUM);
-            assertThat(refused)
-                    .hasMessageContaining("missing nodes [2, 3]")
-                    .hasMessageContaining("the record was not appended");
-        }
-    }
-
-    @Test
-    void shouldNotAskTheClusterAgainAndAgainWhileThereIsNoLeader() {
-        cluster.createTopic("many", 30);
-        for (int p = 0; p < 30; p++) {
-            cluster.moveLeader(new TopicPartition("many", p), 0);
-        }
-        long before = metadataCalls();
-        try (Producer producer =
-                client.producer().deliveryTimeout(Duration.ofSeconds(1)).build()) {
-            List<CompletableFuture<RecordMetadata>> futures = new ArrayList<>();
-            for (int p = 0; p < 30; p++) {
-                futures.add(producer.send(ProducerRecord.ofText("many", "v").toPartition(p)));
-            }
-            assertThat(futures)
-                    .allSatisfy(f -> assertThat(failure(f).code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE));
-        }
-        assertThat(metadataCalls() - before).isBetween(3L, 40L);
+        assertThat(log(cluster)).isEqualTo(values(0, 50));
     }
 
     @Test
@@ -477,7 +389,7 @@ class ProducerTest {
             case 3 -> Trouble.BREAK_AFTER;
             default -> Trouble.NONE;
         });
-        try (GqClient patient = patientClient();
+        try (GqClient patient = patientClient(cluster);
                 Producer producer = patient.producer().idempotent(false).build()) {
             assertThat(producer.sendAndWait(ProducerRecord.ofText("t", "v0")).offset())
                     .isZero();
@@ -486,52 +398,7 @@ class ProducerTest {
             assertThat(producer.sendAndWait(ProducerRecord.ofText("t", "v2")).offset())
                     .isEqualTo(2);
         }
-        assertThat(log()).isEqualTo(values(0, 3));
-    }
-
-    @Test
-    void shouldAppendOnceThoughAnotherLedMeanwhileWhenNotIdempotent() {
-        try (GqClient patient = patientClient();
-                Producer producer = patient.producer().idempotent(false).build();
-                Producer another = patient.producer().build()) {
-            producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
-            int first = cluster.leader(TP);
-            int before = cluster.broker(first).produceRequests();
-            cluster.broker(first).freeze();
-            CompletableFuture<RecordMetadata> held = producer.send(ProducerRecord.ofText("t", "v2"));
-            await().until(() -> cluster.broker(first).produceRequests() > before);
-            cluster.moveLeader(TP, 1 + first % 3);
-            another.sendAndWait(ProducerRecord.ofText("t", "v1"));
-            cluster.moveLeader(TP, first);
-            cluster.broker(first).unfreeze();
-
-            assertThat(held.join().offset()).isEqualTo(2);
-        }
-        assertThat(log()).isEqualTo(values(0, 3));
-    }
-
-    @Test
-    @Timeout(15) // well below the delivery timeout
-    void shouldFailAtTheRequestTimeoutWhenTheFormerLeaderNeverRespondsAndNotIdempotent() {
-        try (GqClient patient = GqClient.connect(cluster.bootstrap());
-                Producer producer = patient.producer()
-                        .idempotent(false)
-                        .deliveryTimeout(Duration.ofSeconds(30))
-                        .build()) {
-            cluster.moveLeader(TP, 3);
-            producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
-            cluster.troubles((broker, tp) -> broker.node() == 3 ? Trouble.LOSE_ANSWER : Trouble.NONE);
-            CompletableFuture<RecordMetadata> held = producer.send(ProducerRecord.ofText("t", "v1"));
-            await().until(() -> cluster.endOffset(TP) == 2);
-            cluster.moveLeader(TP, 2);
-
-            GqException failure = failure(held);
-
-            assertThat(failure.outcomeUnknown()).isTrue();
-            assertThat(failure.getMessage()).containsIgnoringCase("broker 3");
-            producer.sendAndWait(ProducerRecord.ofText("t", "v2"));
-        }
-        assertThat(log()).isEqualTo(values(0, 3));
+        assertThat(log(cluster)).isEqualTo(values(0, 3));
     }
 
     @Test
@@ -574,22 +441,7 @@ class ProducerTest {
                 return catchThrowable(sent::join) == null;
             });
         }
-        assertThat(log()).isNotEmpty().allMatch("new"::equals);
-    }
-
-    /** A client that does not mistake a slow response for a lost one. */
-    private GqClient patientClient() {
-        return GqClient.builder()
-                .bootstrap(cluster.bootstrap())
-                .requestTimeout(Duration.ofSeconds(20))
-                .build();
-    }
-
-    private long metadataCalls() {
-        return cluster.brokers().stream()
-                .flatMap(broker -> broker.calls().stream())
-                .filter("Metadata"::equals)
-                .count();
+        assertThat(log(cluster)).isNotEmpty().allMatch("new"::equals);
     }
 
     private static List<CompletableFuture<RecordMetadata>> send(Producer producer, int from, int to) {
@@ -598,23 +450,5 @@ class ProducerTest {
             futures.add(producer.send(ProducerRecord.ofText("t", "v" + i)));
         }
         return futures;
-    }
-
-    private List<String> log() {
-        return cluster.log(TP).stream().map(r -> text(r.value())).toList();
-    }
-
-    private static String text(@org.jspecify.annotations.Nullable ByteBuffer bytes) {
-        return UTF_8.decode(Objects.requireNonNull(bytes).duplicate()).toString();
-    }
-
-    private static List<String> values(int from, int to) {
-        return IntStream.range(from, to).mapToObj(i -> "v" + i).toList();
-    }
-
-    private static GqException failure(CompletableFuture<RecordMetadata> future) {
-        Throwable thrown = catchThrowable(future::join);
-        assertThat(thrown).as("a failure").isNotNull();
-        return (GqException) Errors.unwrap(thrown);
     }
 }
