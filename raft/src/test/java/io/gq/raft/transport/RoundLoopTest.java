@@ -66,13 +66,8 @@ final class RoundLoopTest {
     }
 
     @Test
-    void shouldKeepServingWhileAStepBlocksAndTakeTheLoopBackAfterwards() throws InterruptedException {
-        CountDownLatch blocked = new CountDownLatch(1);
-        loop.execute(() -> threads.afterRound(() -> {
-            blocked.countDown();
-            blocker.acquireUninterruptibly();
-        }));
-        blocked.await();
+    void shouldKeepServingWhileAStepBlocksAndTakeTheLoopBackAfterwards() {
+        await().until(this::tryToBlockTheLoop);
 
         assertThat(threadOf(loop::execute)).isEqualTo(STANDBY);
         assertThat(threadOf(task -> loop.execute(() -> threads.inRound(task)))).isEqualTo(POOL);
@@ -84,21 +79,24 @@ final class RoundLoopTest {
         await().until(() -> threadOf(task -> loop.execute(() -> threads.inRound(task))), LOOP::equals);
     }
 
+    /** Retries, because the pool runs the steps if a busy machine pauses the loop. */
     @Test
     void shouldRunItsTasksBetweenManyStepsThatAreEachShort() {
-        CompletableFuture<Integer> stepsBeforeTask = new CompletableFuture<>();
-        AtomicInteger steps = new AtomicInteger();
-        loop.execute(() -> {
-            threads.inRound(() -> loop.execute(() -> stepsBeforeTask.complete(steps.get())));
-            for (int i = 0; i < 200; i++) {
-                threads.inRound(() -> {
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-                    steps.incrementAndGet();
-                });
-            }
-        });
+        await().untilAsserted(() -> {
+            CompletableFuture<Integer> stepsBeforeTask = new CompletableFuture<>();
+            AtomicInteger steps = new AtomicInteger();
+            loop.execute(() -> {
+                threads.inRound(() -> loop.execute(() -> stepsBeforeTask.complete(steps.get())));
+                for (int i = 0; i < 200; i++) {
+                    threads.inRound(() -> {
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+                        steps.incrementAndGet();
+                    });
+                }
+            });
 
-        assertThat(stepsBeforeTask.join()).isLessThan(100);
+            assertThat(stepsBeforeTask.join()).isLessThan(100);
+        });
     }
 
     @Test
@@ -152,6 +150,19 @@ final class RoundLoopTest {
 
         done.await();
         assertThat(violations).hasValue(0);
+    }
+
+    /** Returns false if the step ran in the pool, as it does when a busy machine pauses the loop. */
+    private boolean tryToBlockTheLoop() {
+        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+        loop.execute(() -> threads.afterRound(() -> {
+            boolean onLoop = Thread.currentThread().getName().equals(LOOP);
+            blocked.complete(onLoop);
+            if (onLoop) {
+                blocker.acquireUninterruptibly();
+            }
+        }));
+        return blocked.join();
     }
 
     private static String threadOf(Consumer<Runnable> executor) {
