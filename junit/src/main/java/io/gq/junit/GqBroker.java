@@ -13,6 +13,7 @@ public final class GqBroker implements AutoCloseable {
 
     private final Path home;
     private final BrokerCalls broker;
+    private boolean closed;
 
     private GqBroker(Path home, BrokerCalls broker) {
         this.home = home;
@@ -67,9 +68,13 @@ public final class GqBroker implements AutoCloseable {
         broker.advance(by);
     }
 
-    /** Stops the broker and deletes its data. {@link GqExtension} does this for the brokers that it injects. */
+    /** Stops the broker and deletes its data, unless it is closed already. {@link GqExtension} does this for the brokers that it injects. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
         broker.close();
         Folders.delete(home);
     }

@@ -1,6 +1,7 @@
 package io.gq.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -24,6 +25,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 class GqExtensionTest {
 
@@ -96,6 +98,28 @@ class GqExtensionTest {
         broker.close();
 
         assertThat(Files.exists(home)).isFalse();
+    }
+
+    @Test
+    void shouldAllowASecondClose() {
+        GqBroker broker = GqBroker.start(List.of());
+        broker.close();
+
+        assertThatCode(broker::close).doesNotThrowAnyException();
+    }
+
+    @Test
+    void shouldKeepLoggingToLogDirAfterAnotherBrokerHasClosed(@TempDir Path logs) {
+        List<String> settings = List.of("log_dir=" + logs);
+        try (GqBroker broker = GqBroker.start(settings);
+                GqClient client = GqClient.connect(broker.bootstrap())) {
+            GqBroker.start(settings).close();
+
+            client.admin().createTopic(NewTopic.of("created-afterwards", 1, 1));
+        }
+
+        await().untilAsserted(
+                        () -> assertThat(logs.resolve("broker.log")).content().contains("created-afterwards"));
     }
 
     @Test
