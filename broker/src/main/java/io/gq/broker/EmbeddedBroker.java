@@ -84,7 +84,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             if (!broker.awaitReady(patience)) {
                 throw new BrokerException(
                         ErrorCode.NOT_READY,
-                        "the broker was not ready after " + patience.toSeconds() + " s; see " + LoneBroker.log(home));
+                        "the broker was not ready after " + patience.toSeconds() + " s; set log_dir to keep its log");
             }
         } catch (RuntimeException | InterruptedException e) {
             broker.close();
