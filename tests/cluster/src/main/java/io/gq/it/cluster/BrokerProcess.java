@@ -392,11 +392,14 @@ public final class BrokerProcess implements AutoCloseable {
         close();
     }
 
+    /** Waits despite an interrupt: a timeout interrupts the test, and an exception here would leave its other brokers running. */
     @Override
     public void close() {
         if (process != null && process.isAlive()) {
-            process.destroyForcibly();
-            awaitExit(process);
+            process.destroyForcibly()
+                    .onExit()
+                    .orTimeout(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
         }
     }
 }
