@@ -168,7 +168,7 @@ public final class GqClient implements AutoCloseable {
      * Explains why this client has never reached a broker, for example a refused connection, an unknown host or a TLS
      * mismatch. This is a diagnostic only: pending calls keep retrying.
      *
-     * @return the cause, or empty if a broker has responded or the first connection attempt is still in progress
+     * @return the cause, or empty if a broker has responded or the first attempt at an address is still in progress
      */
     public Optional<GqException> unreachable() {
         return runtime.connections().unreachable();

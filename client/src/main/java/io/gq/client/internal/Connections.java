@@ -127,11 +127,12 @@ public final class Connections implements AutoCloseable {
         return connection.greeted();
     }
 
-    /** Why no broker has answered yet, address by address; empty once one has, and before the first try ended. */
+    /** Why no broker has answered yet, address by address; empty once one has, and during the first attempt at any address. */
     public synchronized Optional<GqException> unreachable() {
         List<GqException> failures = new ArrayList<>();
         slots.values().forEach(slot -> Optional.ofNullable(slot.failure).ifPresent(failures::add));
-        if (reached || failures.isEmpty()) {
+        boolean connecting = slots.values().stream().anyMatch(slot -> slot.connection != null && slot.failure == null);
+        if (reached || connecting || failures.isEmpty()) {
             return Optional.empty();
         }
         GqException first = failures.get(0);

@@ -31,6 +31,7 @@ class ConnectionsTest {
     private final BrokerAddress two =
             new BrokerAddress("127.0.0.1", cluster.broker(2).port());
     private final AtomicLong nanos = new AtomicLong();
+    private final CompletableFuture<List<InetAddress>> slowLookUp = new CompletableFuture<>();
     private final Connections connections = new Connections(
             ClientConfig.of(List.of(one)), nanos::get, Seeds.of(1).random(), this::lookUp);
 
@@ -108,6 +109,18 @@ class ConnectionsTest {
     }
 
     @Test
+    void shouldNotReportAFailedAddressWhileAnotherIsTriedForTheFirstTime() {
+        failure(connections.to(new BrokerAddress("nowhere", 9092)));
+        CompletableFuture<BrokerConnection> pending = connections.to(new BrokerAddress("slow", one.port()));
+
+        assertThat(connections.unreachable()).isEmpty();
+
+        slowLookUp.completeExceptionally(new UnknownHostException("slow"));
+        failure(pending);
+        assertThat(connections.unreachable()).isPresent();
+    }
+
+    @Test
     void shouldConnectToTheAddressesFoundAndLookNothingUpAgain() {
         BrokerAddress named = new BrokerAddress("known-here-only", two.port());
 
@@ -151,9 +164,11 @@ class ConnectionsTest {
     }
 
     private CompletableFuture<List<InetAddress>> lookUp(String host) {
-        return host.equals("nowhere")
-                ? CompletableFuture.failedFuture(new UnknownHostException(host))
-                : CompletableFuture.completedFuture(List.of(InetAddress.getLoopbackAddress()));
+        return switch (host) {
+            case "nowhere" -> CompletableFuture.failedFuture(new UnknownHostException(host));
+            case "slow" -> slowLookUp;
+            default -> CompletableFuture.completedFuture(List.of(InetAddress.getLoopbackAddress()));
+        };
     }
 
     private static GqException failure(CompletableFuture<BrokerConnection> connection) {
