@@ -21,6 +21,7 @@ A higher --nodes adds brokers to an existing cluster, and restarts its broker if
                     and 8000+n, 8100+n and 8200+n (Raft).
   --timeout S       Seconds to wait for the brokers (default: 90).
 
+DIR/run/broker<n>.pid has two fields: the process id and its start time. Pass only the first to kill.
 In a clone, gq is built if necessary. The first start after a build takes a few seconds longer to create a class archive.
 Environment: GQ_* variables change broker settings (see configs/broker.yaml), GQ_HEAP sets the heap, JAVA_HOME selects the JDK.
 Unless there are more processors than brokers, GQ_JIT defaults to quick; set it to full for the highest throughput after warm-up.
