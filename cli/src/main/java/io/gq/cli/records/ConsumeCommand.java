@@ -50,7 +50,8 @@ import picocli.CommandLine.Parameters;
             "Print records from topics or from a queue.",
             "Writes each value to standard output, followed by a newline."
                     + " By default, only new records of a topic are printed.",
-            "Runs until you press Ctrl-C, unless --exit-at-end or --max is given."
+            "Runs until you press Ctrl-C, unless --exit-at-end or --max is given.",
+            "With --queue, it fails if it cannot acknowledge a record before the lease expires."
         })
 @CommandHelp(
         subject = Subject.RECORDS,
