@@ -123,6 +123,15 @@ public final class Topics {
                         broker -> broker != null && broker.alive());
     }
 
+    /** Waits until the preferred leader leads. Unlike any other leader, it is not replaced by leader balancing during a test. */
+    public BrokerProcess preferredLeader(String name, int partition) {
+        int preferred = partition(name, partition).getReplicas(0);
+        return await("preferred leader of " + name + "-" + partition)
+                .atMost(SETTLE_TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> leader(name, partition), leader -> leader.node() == preferred);
+    }
+
     /** The running replicas that do not lead. */
     public List<BrokerProcess> followers(String name, int partition) {
         BrokerProcess leader = leader(name, partition);

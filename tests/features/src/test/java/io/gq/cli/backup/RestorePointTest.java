@@ -144,10 +144,9 @@ class RestorePointTest {
     }
 
     @Test
-    void shouldDiscardACaptureAfterALeaderChangeAndResumeQueuesAfterAnAbandonedPause() {
+    void shouldDiscardACaptureAfterALeaderChange() {
         topics.create("input", 1, 3);
-        client.queues().create(NewQueue.over("input", "work"));
-        BrokerProcess former = topics.leader("input", 0);
+        BrokerProcess former = topics.preferredLeader("input", 0);
         BrokerProcess successor = topics.followers("input", 0).get(0);
         try (RawClient raw = new RawClient(former.address())) {
             BackupsGrpc.BackupsBlockingStub backups = BackupsGrpc.newBlockingStub(raw.channel());
@@ -161,13 +160,15 @@ class RestorePointTest {
                         backups.resume(session);
                     })
                     .hasMessageContaining("The leader of input");
-            var unused = backups.release(ReleaseBackupRequest.newBuilder()
-                    .setSession(session.getSession())
-                    .setAll(true)
-                    .build());
+            release(backups, session);
         }
+    }
 
-        try (RawClient raw = new RawClient(topics.leader("input", 0).address());
+    @Test
+    void shouldResumeQueuesAfterAnAbandonedPause() {
+        topics.create("input", 1, 3);
+        client.queues().create(NewQueue.over("input", "work"));
+        try (RawClient raw = topics.preferredLeader("input", 0).connect();
                 QueueConsumer worker = client.queueConsumer("work").build()) {
             BackupsGrpc.BackupsBlockingStub backups = BackupsGrpc.newBlockingStub(raw.channel());
             BackupSessionId abandoned = begin(backups);
@@ -176,7 +177,15 @@ class RestorePointTest {
 
             assertThat(worker.poll(LONG, 1)).hasSize(1);
             assertThatThrownBy(() -> backups.captureOffsets(abandoned)).hasMessageContaining("within the pause");
+            release(backups, abandoned);
         }
+    }
+
+    private static void release(BackupsGrpc.BackupsBlockingStub backups, BackupSessionId session) {
+        var unused = backups.release(ReleaseBackupRequest.newBuilder()
+                .setSession(session.getSession())
+                .setAll(true)
+                .build());
     }
 
     private static BackupSessionId begin(BackupsGrpc.BackupsBlockingStub backups) {
