@@ -3,6 +3,7 @@ package io.gq.broker.host;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
 import java.time.Duration;
@@ -16,6 +17,16 @@ public record HostedMisplacedLeader(HostedPartition partition, NodeId preferred,
     @Override
     public TopicPartition name() {
         return partition.name();
+    }
+
+    @Override
+    public GroupId group() {
+        return partition.id();
+    }
+
+    @Override
+    public long term() {
+        return partition.leaderTerm();
     }
 
     @Override

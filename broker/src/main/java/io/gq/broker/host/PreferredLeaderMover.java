@@ -1,6 +1,7 @@
 package io.gq.broker.host;
 
 import io.gq.broker.config.BalanceConfig;
+import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
 import io.gq.core.time.Scheduler;
@@ -39,6 +40,11 @@ public final class PreferredLeaderMover {
     public interface MisplacedLeader {
         TopicPartition name();
 
+        GroupId group();
+
+        /** The term in which this broker leads it. */
+        long term();
+
         NodeId preferred();
 
         /** How many entries the preferred leader's replica is behind. */
@@ -47,12 +53,15 @@ public final class PreferredLeaderMover {
         CompletableFuture<Void> handOver(Duration timeout);
     }
 
+    /** What a delay applies to. A name would not do: the topic or its leader can be replaced between two ticks. */
+    private record Misplacement(GroupId group, long term, NodeId preferred) {}
+
     private BalanceConfig config;
     private final Supplier<List<MisplacedLeader>> misplaced;
     private final Predicate<NodeId> takesOver;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
-    private final Map<TopicPartition, Long> waitingSince = new HashMap<>();
+    private final Map<Misplacement, Long> waitingSince = new HashMap<>();
     private boolean stopped;
     private int underWay;
     private int failures;
@@ -95,20 +104,22 @@ public final class PreferredLeaderMover {
 
     synchronized void tick() {
         long now = nanoClock.getAsLong();
-        Map<TopicPartition, MisplacedLeader> ready = new HashMap<>();
+        Map<Misplacement, MisplacedLeader> ready = new HashMap<>();
         for (MisplacedLeader leader : misplaced.get()) {
             if (takesOver.test(leader.preferred()) && leader.lag() <= LAG_MAX) {
-                ready.put(leader.name(), leader);
+                ready.put(new Misplacement(leader.group(), leader.term(), leader.preferred()), leader);
             }
         }
         waitingSince.keySet().retainAll(ready.keySet());
-        ready.keySet().forEach(name -> waitingSince.putIfAbsent(name, now));
+        ready.keySet().forEach(key -> waitingSince.putIfAbsent(key, now));
         // Whoever waits longest first: one that failed waits anew, behind the others.
-        List<Map.Entry<TopicPartition, Long>> waiting = new ArrayList<>(waitingSince.entrySet());
+        List<Map.Entry<Misplacement, Long>> waiting = new ArrayList<>(waitingSince.entrySet());
         waiting.sort(Comparator.comparingLong(entry -> entry.getValue() - now));
-        for (Map.Entry<TopicPartition, Long> entry : waiting) {
+        for (Map.Entry<Misplacement, Long> entry : waiting) {
             if (now - entry.getValue() >= config.delay().toNanos() && mayMove(now)) {
-                move(Objects.requireNonNull(ready.get(entry.getKey())), now);
+                Misplacement due = entry.getKey();
+                waitingSince.remove(due);
+                move(Objects.requireNonNull(ready.get(due)), now);
             }
         }
     }
@@ -130,7 +141,6 @@ public final class PreferredLeaderMover {
 
     private void move(MisplacedLeader leader, long now) {
         underWay++;
-        waitingSince.remove(leader.name());
         CompletableFuture<?> unused = leader.handOver(MOVE_TIMEOUT).whenComplete((done, failure) -> {
             moved(failure == null, now);
             if (failure == null) {

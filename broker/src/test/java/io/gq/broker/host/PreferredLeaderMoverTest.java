@@ -3,6 +3,7 @@ package io.gq.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.config.BalanceConfig;
+import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
 import io.gq.core.time.Scheduler;
@@ -11,8 +12,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class PreferredLeaderMoverTest {
@@ -63,6 +66,36 @@ class PreferredLeaderMoverTest {
         pass(DELAY);
         mover.tick();
         assertThat(leader.moves).isEqualTo(1);
+    }
+
+    @Test
+    void shouldRestartTheDelayForATopicThatWasCreatedAgain() {
+        assertDelayRestartsAfter(leader -> leader.group = new GroupId(new UUID(1, 0)));
+    }
+
+    @Test
+    void shouldRestartTheDelayInANewTerm() {
+        assertDelayRestartsAfter(leader -> leader.term += 2);
+    }
+
+    @Test
+    void shouldRestartTheDelayForAnotherPreferredLeader() {
+        NodeId third = new NodeId(3);
+        there.add(third);
+        assertDelayRestartsAfter(leader -> leader.preferred = third);
+    }
+
+    private void assertDelayRestartsAfter(Consumer<FakeLeader> changeBetweenTicks) {
+        FakeLeader leader = leader(0);
+        mover.tick();
+        pass(DELAY);
+        changeBetweenTicks.accept(leader);
+        mover.tick();
+        assertThat(leader.moves).isZero();
+
+        pass(DELAY);
+        mover.tick();
+        assertThat(leader.moves).isOne();
     }
 
     @Test
@@ -173,12 +206,16 @@ class PreferredLeaderMoverTest {
 
     private final class FakeLeader implements PreferredLeaderMover.MisplacedLeader {
         private final TopicPartition name;
+        private GroupId group;
+        private long term = 1;
+        private NodeId preferred = OTHER;
         private long lag;
         private int moves;
         private CompletableFuture<Void> move = new CompletableFuture<>();
 
         FakeLeader(TopicPartition name) {
             this.name = name;
+            this.group = new GroupId(new UUID(0, name.partition()));
         }
 
         void failed() {
@@ -198,8 +235,18 @@ class PreferredLeaderMoverTest {
         }
 
         @Override
+        public GroupId group() {
+            return group;
+        }
+
+        @Override
+        public long term() {
+            return term;
+        }
+
+        @Override
         public NodeId preferred() {
-            return OTHER;
+            return preferred;
         }
 
         @Override
