@@ -150,7 +150,17 @@ public final class ReplicaAdmin {
             checkTarget(move);
         }
         mode.beforeChange();
-        return from.equals(to) ? CompletableFuture.completedFuture(null) : transfer(move, transferTimeout);
+        return from.equals(to) ? confirmLeader(move) : transfer(move, transferTimeout);
+    }
+
+    /** The table of leaders lags behind a transfer, so only the target knows that none is needed. */
+    private CompletableFuture<Void> confirmLeader(Move move) {
+        return replicas.describe(move.to(), move.group(), false).thenAccept(status -> {
+            if (!status.getRole().equals("LEADER")) {
+                throw new NotLeaderException(
+                        "The leader of " + move.name() + " is changing; try again.", Optional.empty(), 0);
+            }
+        });
     }
 
     private void checkTarget(Move move) {

@@ -124,6 +124,36 @@ class MaintenanceTest {
         }
     }
 
+    /** The brokers learn of a new leader a moment after the transfer has ended. */
+    @Test
+    void shouldTransferLeadershipBackThroughABrokerThatMissedTheLastTransfer() {
+        List<Integer> replicas = topics.partition("logs", 0).getReplicasList();
+        String group = topics.groupId("logs", 0);
+        try (RawClient preferred = cluster.node(replicas.get(0)).connect();
+                RawClient third = cluster.node(replicas.get(2)).connect()) {
+            for (int round = 0; round < 50; round++) {
+                transfer(preferred, replicas.get(1));
+                transfer(third, replicas.get(0));
+                assertThat(preferred.replica(group, false).getRole())
+                        .as("round %d", round)
+                        .isEqualTo("LEADER");
+            }
+        }
+    }
+
+    private static void transfer(RawClient through, int to) {
+        TransferLeaderRequest request = TransferLeaderRequest.newBuilder()
+                .setTopic("logs")
+                .setToNode(to)
+                .build();
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(PATIENCE)
+                .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                .untilAsserted(() -> through.admin().transferLeader(request));
+    }
+
     @Test
     void shouldStartBalancingLeaders() {
         List<Integer> replicas = topics.partition("logs", 0).getReplicasList();
