@@ -146,11 +146,11 @@ public final class ReplicaAdmin {
                 .orElseThrow(() -> new NotLeaderException(name + " currently has no leader", Optional.empty(), 0))
                 .node();
         Move move = new Move(name, partition.group(), from, to);
-        if (!from.equals(to)) {
-            checkTarget(move);
+        if (from.equals(to)) {
+            return confirmLeader(move).thenRun(mode::beforeChange);
         }
-        mode.beforeChange();
-        return from.equals(to) ? confirmLeader(move) : transfer(move, transferTimeout);
+        checkTarget(move);
+        return transfer(move, transferTimeout);
     }
 
     /** The table of leaders lags behind a transfer, so only the target knows that none is needed. */
@@ -178,7 +178,8 @@ public final class ReplicaAdmin {
                 .exceptionally(failure -> {
                     throw move.rejected(ErrorCode.BROKER_UNAVAILABLE, "is unreachable or has not opened its replica");
                 })
-                .thenCompose(status -> replicas.transferLeader(move.from(), move.group(), move.to(), timeout));
+                .thenRun(mode::beforeChange)
+                .thenCompose(checked -> replicas.transferLeader(move.from(), move.group(), move.to(), timeout));
     }
 
     /** Moves leaders to their preferred nodes, a few at a time; what cannot be moved is counted and left. */

@@ -1,6 +1,7 @@
 package io.gq.features;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.cli.Tool;
@@ -11,9 +12,11 @@ import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
+import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.ReadLevel;
 import io.gq.proto.v1.TransferLeaderRequest;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -139,19 +142,16 @@ class MaintenanceTest {
                         .isEqualTo("LEADER");
             }
         }
+        topics.preferredLeader("logs", 0); // the next test looks it up
     }
 
     private static void transfer(RawClient through, int to) {
-        TransferLeaderRequest request = TransferLeaderRequest.newBuilder()
-                .setTopic("logs")
-                .setToNode(to)
-                .build();
         await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
                 .atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                .untilAsserted(() -> through.admin().transferLeader(request));
+                .untilAsserted(() -> through.admin().transferLeader(transferTo(to)));
     }
 
     @Test
@@ -177,13 +177,19 @@ class MaintenanceTest {
         assertThat(total("gq_disk_sync_seconds_sum")).isPositive();
 
         List<BrokerProcess> followers = topics.followers("logs", 0);
-        followers.get(0).kill();
+        int down = followers.get(0).node();
+        try (RawClient leader = topics.leader("logs", 0).connect()) {
+            assertThat(dryRunOfTransfer(leader, down)).contains("DRY_RUN_PASSED");
+            followers.get(0).kill();
+            assertThat(dryRunOfTransfer(leader, down))
+                    .as("before the failure is detected")
+                    .contains("BROKER_UNAVAILABLE");
+        }
         topics.append("logs", 0, new byte[1]);
         eventually(() -> assertThat(total("gq_partitions_under_replicated")).isOne());
         eventually(() -> assertThat(total("gq_replica_lag_entries")).isPositive());
         eventually(() ->
                 assertThat(run(10, "doctor")).contains(followers.get(0).address() + " is down", "Under-replicated"));
-        int down = followers.get(0).node();
         eventually(() -> assertThat(transferError(down)).contains("Broker " + down + " is down", "still leads logs-0"));
         eventually(() -> assertThat(run(1, "transfer-leader logs --partition 0 --timeout 3s --to " + down))
                 .contains("Broker " + down + " is down"));
@@ -199,16 +205,28 @@ class MaintenanceTest {
     }
 
     private static String transferError(int to) {
-        TransferLeaderRequest request = TransferLeaderRequest.newBuilder()
-                .setTopic("logs")
-                .setToNode(to)
-                .build();
         try (RawClient client = new RawClient(topics.leader("logs", 0).address())) {
-            client.admin().transferLeader(request);
+            client.admin().transferLeader(transferTo(to));
             return "";
         } catch (StatusRuntimeException e) {
             return e.getMessage();
         }
+    }
+
+    private static String dryRunOfTransfer(RawClient through, int to) {
+        var method = AdminGrpc.getTransferLeaderMethod().toBuilder()
+                .setFullMethodName("gq.dryrun.v1.Admin/TransferLeader")
+                .build();
+        return catchThrowable(() -> ClientCalls.blockingUnaryCall(
+                        through.channel(), method, through.admin().getCallOptions(), transferTo(to)))
+                .getMessage();
+    }
+
+    private static TransferLeaderRequest transferTo(int node) {
+        return TransferLeaderRequest.newBuilder()
+                .setTopic("logs")
+                .setToNode(node)
+                .build();
     }
 
     private static String produceError() {
