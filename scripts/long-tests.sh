@@ -12,7 +12,7 @@ usage: long-tests.sh [--part N | --part commit] [--list]
 Runs the long integration tests, which mvn verify skips.
 
   --part N        Run only the Nth test class, counted from 1.
-  --part commit   Run only the test class that the current commit's hash selects. CI does this.
+  --part commit   Run only the test class that the current commit's hash selects, never JobScaleTest. CI does this.
   --list          Print the selected test classes without running them.
 EOF
 }
@@ -31,6 +31,8 @@ while [ $# -gt 0 ]; do
       if [ "$part" = commit ]; then
         commit=$(git rev-parse HEAD)
         part=$((16#${commit:0:7} % ${#classes[@]} + 1))
+        # It outlasts the 1,200 s that .ci/run leaves for its last check.
+        [ "${classes[part - 1]}" != JobScaleTest ] || part=$((part % ${#classes[@]} + 1))
       fi
       whole_number --part "$part" 1 ${#classes[@]}
       shift
