@@ -4,7 +4,7 @@
   <!-- Without the parent: whoever imports this would get the versions of everything that gq itself is built with. -->
   <groupId>io.gq</groupId>
   <artifactId>gq-bom</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>gq-bom</name>
   <description>Versions of what other projects use of gq, for their dependencyManagement</description>

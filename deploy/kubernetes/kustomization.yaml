@@ -5,7 +5,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [brokers.yaml, service.yaml, disruption.yaml, guard.yaml, scale-policy.yaml]
 images:
-  - {name: gq, newName: gq, newTag: 0.4.0}
+  - {name: gq, newName: gq, newTag: 0.5.0}
 # Drain brokers before you lower the count; see docs/operate/kubernetes.md#scale.
 replicas:
   - {name: gq, count: 3}

@@ -24,7 +24,7 @@ from ._models import Attempt, BatchResult, BatchStatus, JobOptions, JobState, Jo
 from ._settings import ClientOptions
 from ._worker import Worker
 
-__version__ = "0.4.0"
+__version__ = "0.5.0"
 
 __all__ = [
     "App",

@@ -102,7 +102,7 @@ public enum Feature {
     public static final int LEVEL_FIRST = 1;
 
     /** The highest level this version knows: it understands everything up to it, and nothing above. */
-    public static final int LEVEL_KNOWN = 4;
+    public static final int LEVEL_KNOWN = 5;
 
     private final int level;
 
