@@ -96,7 +96,18 @@ public enum Feature {
     /** Tiered topics: their settings, the store's marker in the controller's log, and the commands and rows of their extents. */
     TIERING(4),
     /** Backfill queues: their time range in the controller's log, and the step and rows that end them in a partition. */
-    QUEUE_RANGES(4);
+    QUEUE_RANGES(4),
+
+    /** The file that records how far the write-ahead log is synced, and the files that record where each Raft log ends. */
+    SYNC_WITNESSES(5),
+    /** The call that restarts a group from one surviving replica. */
+    SURVIVOR_RECOVERY(5),
+    /** The store's marker is renewed through the controller's log, and an operator can adopt the store. */
+    MARKER_RENEWAL(5),
+    /** Commands that name the transaction, topic or other object that they act on by its identity. */
+    NAMED_IDENTITIES(5),
+    /** A queue remembers its recent settlements, so that one that is sent again succeeds. */
+    REPEATED_SETTLEMENTS(5);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;
