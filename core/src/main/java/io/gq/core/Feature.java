@@ -98,7 +98,7 @@ public enum Feature {
     /** Backfill queues: their time range in the controller's log, and the step and rows that end them in a partition. */
     QUEUE_RANGES(4),
 
-    /** The file that records how far the write-ahead log is synced, and the files that record where each Raft log ends. */
+    /** The file that records where each log of a Raft server ends, and the filler in the write-ahead log. */
     SYNC_WITNESSES(5),
     /** The call that restarts a group from one surviving replica. */
     SURVIVOR_RECOVERY(5),

@@ -105,6 +105,7 @@ public final class DistrustedGroups implements GroupTrust {
                         "the last entry of group " + group + " is " + holding.last() + ", not the approved "
                                 + expected);
             }
+            wal.ends().lowerLog(group, expected.index() + 1);
             salvage.cut(expected);
             if (!registry.move(group, GroupRegistry.State.DISTRUSTED, GroupRegistry.State.CREATED)) {
                 throw notDistrusted(group);

@@ -8,6 +8,7 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.SharedDirectorySync;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.disk.VoteFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,9 +41,11 @@ final class GroupFiles {
     private final SharedDirectorySync rootNames;
     private final Path damaged;
     private final GroupRegistry registry;
+    private final SyncedEnds ends;
 
     /** @param directory of the server; made where it is missing */
-    GroupFiles(Path directory, PeerId self, InstantSource clock) throws IOException {
+    GroupFiles(Path directory, PeerId self, InstantSource clock, SyncedEnds ends) throws IOException {
+        this.ends = ends;
         this.self = self;
         this.clock = clock;
         this.root = directory.resolve("groups");
@@ -133,6 +136,7 @@ final class GroupFiles {
     void create(GroupId group, List<PeerId> founders, RaftStorageMetadata vote, LogPosition dismissal)
             throws IOException {
         registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATING, founders));
+        ends.lowerLog(group, 0);
         format(group, vote);
         registry.put(
                 group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, founders, Distrust.UNSYNCED, dismissal));
@@ -182,6 +186,7 @@ final class GroupFiles {
     void delete(GroupId group, StateMachineFactory factory) throws IOException {
         Directories.delete(directory(group));
         factory.delete(group);
+        ends.lowerLog(group, 0);
         registry.remove(group);
     }
 

@@ -20,11 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class NewGroups implements GroupCreations {
     private final GroupFiles files;
     private final GroupRegistry registry;
+    private final PeerId self;
     private final Path payloadRoot;
     private final AtomicLong created = new AtomicLong();
     private long synced = -1; // an earlier process may have left names that are not durable
 
-    NewGroups(GroupFiles files, Path payloadRoot) {
+    NewGroups(GroupFiles files, PeerId self, Path payloadRoot) {
+        this.self = self;
         this.files = files;
         this.registry = files.registry();
         this.payloadRoot = payloadRoot;
@@ -101,6 +103,8 @@ final class NewGroups implements GroupCreations {
             } else if (!awaitsRestore.test(group)
                     && !Directories.holdsFiles(directory)
                     && !Directories.holdsFiles(payloadDirectory(group))) {
+                // If the log has lost the creation unnoticed, this entry keeps the founder from leading term 1 again.
+                registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATING, List.of(self)));
                 Directories.delete(payloadDirectory(group));
                 Directories.delete(directory);
             }

@@ -10,6 +10,7 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.StateMachine;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.transport.PeerTransport;
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   directory/groups/&lt;group&gt;/    what Ratis keeps: term and vote, configuration, log
  *   directory/wal/               recent entries and votes of all groups, see {@link WriteAheadLog}
+ *   directory/synced-ends        how far each of those logs has been stored, see {@link SyncedEnds}
  *   directory/registry/&lt;group&gt;   the group was created here, see {@link GroupRegistry}
  *   directory/damaged/&lt;group&gt;-&lt;time&gt;/   damaged, dismissed and set aside, for a person to look at
  * </pre>
@@ -65,6 +67,7 @@ public final class RaftHost implements GroupHost {
     private final RaftNode node;
     private final RaftConfig config;
     private final RaftEnvironment environment;
+    private final SyncedEnds ends;
     private final GroupFiles files;
     private final NewGroups newGroups;
     private final DistrustedGroups distrusted;
@@ -78,10 +81,12 @@ public final class RaftHost implements GroupHost {
         this.config = config;
         this.environment = environment;
         this.appendTimes = new AppendTimes(environment.nanoClock());
-        this.files = new GroupFiles(node.directory(), node.self(), environment.clock());
-        this.newGroups = new NewGroups(files, node.payloadDirectory());
+        this.ends = SyncedEnds.read(environment.files(), node.directory(), environment.features());
+        this.files = new GroupFiles(node.directory(), node.self(), environment.clock(), ends);
+        this.newGroups = new NewGroups(files, node.self(), node.payloadDirectory());
         this.wal = openWal(io);
-        Distrust lostLog = new Distrust(false, "the broker's write-ahead log was corrupt or missing after a crash");
+        Distrust lostLog =
+                new Distrust(false, "the broker's write-ahead log or its record of the logs' ends was damaged");
         newGroups.resolveUnregistered(wal.isCorrupt() ? lostLog : null, wal::awaitsRestore);
         this.distrusted = new DistrustedGroups(files.registry(), files::directory, wal, config.storedEntryBytesMax());
         if (wal.isCorrupt()) {
@@ -100,6 +105,7 @@ public final class RaftHost implements GroupHost {
                 this::current,
                 newGroups::payloadDirectory,
                 newGroups,
+                ends,
                 shared ? environment.features() : () -> Feature.LEVEL_FIRST,
                 WAL_FILE_BYTES,
                 environment.nanoClock(),
@@ -199,14 +205,19 @@ public final class RaftHost implements GroupHost {
             return open(group, founders, factory);
         }
         RaftStorageMetadata vote = GroupFiles.firstVote(founders);
-        return start(group, factory, () -> {
-            if (node.kind() == RaftHostKind.PARTITIONS && !files.registry().isStored(group)) {
+        boolean attemptedBefore = files.registry().isStored(group);
+        RatisGroup founded = start(group, factory, () -> {
+            if (node.kind() == RaftHostKind.PARTITIONS && !attemptedBefore) {
                 newGroups.create(group, founders);
                 return RecoveredLog.empty(current(group), config.storedEntryBytesMax(), vote);
             }
             files.create(group, founders, vote, LogPosition.NONE);
             return readLog(group);
         });
+        if (!attemptedBefore) {
+            founded.allowFirstTerm();
+        }
+        return founded;
     }
 
     @Override
@@ -295,6 +306,8 @@ public final class RaftHost implements GroupHost {
                 throw new DamagedReplicaException(
                         "the checkpoint " + position + " precedes the start of the log at index " + tail.startIndex());
             }
+            ends.checkLog(group, Math.max(tail.endIndex(), position.index() + 1));
+            ends.raiseLog(group, tail.endIndex());
             log.continueFrom(position);
             GroupOwner owner = new GroupOwner(groups, distrusted, environment);
             HostedGroup hosted =
@@ -396,7 +409,19 @@ public final class RaftHost implements GroupHost {
         closing = true;
         groups.close();
         wal.close();
+        closeEnds();
         LOG.info("raft server closed kind={} peer={}", node.kind().label(), node.self());
+    }
+
+    private void closeEnds() {
+        try (ends) {
+            ends.sync();
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot sync the ends of the logs kind={} cause={}",
+                    node.kind().label(),
+                    e.toString());
+        }
     }
 
     /** Ratis' server, without the gate before it. */

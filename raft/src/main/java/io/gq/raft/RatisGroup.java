@@ -62,6 +62,7 @@ public final class RatisGroup implements GroupReplica {
     private final AtomicLong callIds = new AtomicLong();
     private final MembershipChanges membership;
     private final ReplicaView view;
+    private volatile boolean firstTermAllowed;
 
     RatisGroup(HostedGroup hosted, RaftServer server, RaftHostKind kind, Scheduler scheduler) {
         this.hosted = hosted;
@@ -263,11 +264,16 @@ public final class RatisGroup implements GroupReplica {
         return hosted.machine().firstVote();
     }
 
+    /** The replica has never existed on this disk before, so it cannot have led term 1. */
+    void allowFirstTerm() {
+        firstTermAllowed = true;
+    }
+
     @Override
     public boolean leadFirstTerm() {
         try {
             hosted.checkStands();
-            return Candidacy.leadFirstTerm(hosted.division());
+            return firstTermAllowed && Candidacy.leadFirstTerm(hosted.division());
         } catch (IOException | BrokerException e) {
             return false;
         }

@@ -1,11 +1,14 @@
 package io.gq.raft;
 
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,12 +18,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What the directory of a Raft server holds that does not run. Changes nothing. */
 public final class StoredGroups {
 
     private final Path directory;
     private final int entryBytesMax;
+    private @Nullable SyncedEnds ends;
 
     /** @param directory of the server, as {@link RaftNode} names it */
     public StoredGroups(Path directory, RaftConfig config) {
@@ -55,15 +60,34 @@ public final class StoredGroups {
 
     /** Returns the number of records in the write-ahead log. There are none after a clean stop. */
     public int walRecords(StorageFiles files) throws IOException, DamagedReplicaException {
-        return WriteAheadLog.verify(files, directory.resolve(RaftHost.WAL_DIRECTORY))
-                .records();
+        return backlog(files).records();
     }
 
     /** Returns the groups whose files are incomplete until the write-ahead log is replayed, because they are new. */
     public Set<GroupId> unregistered(StorageFiles files) throws IOException, DamagedReplicaException {
-        return WriteAheadLog.verify(files, directory.resolve(RaftHost.WAL_DIRECTORY)).created().stream()
+        return backlog(files).created().stream()
                 .filter(group -> !Files.exists(directory.resolve("registry").resolve(group.toString())))
                 .collect(Collectors.toSet());
+    }
+
+    private WriteAheadLog.Backlog backlog(StorageFiles files) throws IOException, DamagedReplicaException {
+        return WriteAheadLog.verify(files, directory.resolve(RaftHost.WAL_DIRECTORY), ends(files));
+    }
+
+    /**
+     * @param checkpoint of the group's machine
+     * @throws DamagedReplicaException if the group had stored more entries than the log and the checkpoint hold
+     */
+    public void checkEnd(StorageFiles files, GroupId group, LogTail tail, LogPosition checkpoint)
+            throws IOException, DamagedReplicaException {
+        ends(files).checkLog(group, Math.max(tail.endIndex(), checkpoint.index() + 1));
+    }
+
+    private SyncedEnds ends(StorageFiles files) throws IOException {
+        if (ends == null) {
+            ends = SyncedEnds.read(files, directory, () -> Feature.LEVEL_FIRST);
+        }
+        return ends;
     }
 
     /** How many damaged replicas were set aside here and still lie there. */

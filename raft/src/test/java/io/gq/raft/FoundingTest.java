@@ -9,6 +9,7 @@ import io.gq.core.GroupId;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.disk.SyncedEnds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -202,6 +202,20 @@ final class FoundingTest {
     }
 
     @Test
+    void shouldNotLeadTheFirstTermAgainIfTheLossOfTheCreationWentUnnoticed() throws IOException {
+        foundAndWrite();
+        crash(first);
+        Directories.delete(first.home.resolve("raft/wal"));
+        Files.delete(first.home.resolve("raft").resolve(SyncedEnds.NAME));
+        Directories.delete(first.machineDirectory(group));
+        first.start();
+        first.stop();
+        first.start();
+
+        assertThat(found(first).leadFirstTerm()).isFalse();
+    }
+
+    @Test
     void shouldCreateTheGroupAgainAfterItsCreationFailed() throws IOException {
         Files.createDirectories(second.machineDirectory(group).getParent());
         Files.createFile(second.machineDirectory(group));
@@ -310,17 +324,9 @@ final class FoundingTest {
     private void crash(TestCluster.Host host) throws IOException {
         Path raft = host.home.resolve("raft");
         Path running = directory.resolve("running");
-        copy(raft, running);
+        TestCluster.copy(raft, running);
         host.stop();
         Directories.delete(raft);
-        copy(running, raft);
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
+        TestCluster.copy(running, raft);
     }
 }

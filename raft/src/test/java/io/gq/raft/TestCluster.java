@@ -403,6 +403,14 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
+    static void copy(Path from, Path to) throws IOException {
+        try (var files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
     static long sizeOfFiles(Path directory) {
         try (var files = Files.walk(directory)) {
             return files.filter(Files::isRegularFile)

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,19 +45,11 @@ final class WalRecoveryTest {
         assertThat(replica.gated().requestVote(request).getServerReply().getSuccess())
                 .isTrue();
 
-        copy(raft, directory.resolve("crashed"));
+        TestCluster.copy(raft, directory.resolve("crashed"));
         replica.host.stop();
         Directories.delete(raft);
-        copy(directory.resolve("crashed"), raft);
+        TestCluster.copy(directory.resolve("crashed"), raft);
         Files.write(segment, synced);
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
     }
 
     private int verifyWal() throws IOException, DamagedReplicaException {

@@ -113,9 +113,10 @@ public final class DataDirVerification {
                 found("controller", group, "no replica here", List.of());
                 return ClusterImage.EMPTY;
             }
+            writeAheadLog(groups, directory.path().resolve("controller/raft"));
             groups.state(group);
             LogTail tail = groups.log(group);
-            controller.open(tail);
+            groups.checkEnd(files, group, tail, controller.open(tail));
             for (Entry entry : tail.commands()) {
                 controller.apply(entry); // committed or not: only for the names of new topics
             }
@@ -186,6 +187,7 @@ public final class DataDirVerification {
                     Path segments = directory.path().resolve("partitions").resolve(group.toString());
                     StoredPartition stored = new PartitionExamination(files, tables).verify(group, segments, tail);
                     damage.addAll(stored.damage());
+                    groups.checkEnd(files, group, tail, stored.checkpoint());
                     summary += " offsets [" + stored.startOffset() + "," + stored.endOffset() + ") bytes "
                             + stored.bytes();
                 }

@@ -27,6 +27,11 @@ public final class GatedFiles implements StorageFiles {
     }
 
     @Override
+    public StorageFile openMapped(Path path) throws IOException {
+        return new GatedFile(files.openMapped(path), gate);
+    }
+
+    @Override
     public boolean exists(Path path) {
         return files.exists(path);
     }

@@ -38,6 +38,11 @@ public final class NioStorageFiles implements StorageFiles {
     }
 
     @Override
+    public StorageFile openMapped(Path path) throws IOException {
+        return MappedFile.open(path);
+    }
+
+    @Override
     public byte[] readAll(Path path) throws IOException {
         return Files.readAllBytes(path);
     }

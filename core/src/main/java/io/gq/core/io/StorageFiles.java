@@ -23,6 +23,11 @@ public interface StorageFiles {
         return open(path);
     }
 
+    /** Opens an existing file whose size will not change. Where the file system allows it, writing to it takes no system call. */
+    default StorageFile openMapped(Path path) throws IOException {
+        return open(path);
+    }
+
     /**
      * Reads a small file.
      *

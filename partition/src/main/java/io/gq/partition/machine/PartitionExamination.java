@@ -34,7 +34,7 @@ public record PartitionExamination(StorageFiles files, StateStore store) {
         try {
             loaded = load(group);
         } catch (DamagedReplicaException e) {
-            return new StoredPartition(0, 0, 0, List.of(String.valueOf(e.getMessage())));
+            return new StoredPartition(LogPosition.NONE, 0, 0, 0, List.of(String.valueOf(e.getMessage())));
         }
         StoredLogCheck check = new StoredLogCheck(directory, files);
         List<String> damage = new ArrayList<>(check.run(loaded.log()));
@@ -50,7 +50,8 @@ public record PartitionExamination(StorageFiles files, StateStore store) {
                 damage.add(String.valueOf(e.getMessage()));
             }
         }
-        return new StoredPartition(loaded.meta().startOffset(), endOffset, check.bytes(), damage);
+        return new StoredPartition(
+                loaded.meta().position(), loaded.meta().startOffset(), endOffset, check.bytes(), damage);
     }
 
     /**

@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
@@ -107,6 +109,21 @@ public final class RaftLogFiles {
             bytes.position(start + length).putInt((int) crc.getValue());
         }
         return bytes.flip();
+    }
+
+    /** Returns the index after the last entry in a result of {@link #encode}, or 0 if the bytes are something else. */
+    public static long endIndex(ByteBuffer entries) {
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(entries.duplicate());
+            ByteString last = ByteString.EMPTY;
+            while (!in.isAtEnd()) {
+                last = in.readBytes();
+                in.skipRawBytes(CHECKSUM_BYTES);
+            }
+            return last.isEmpty() ? 0 : LogEntryProto.parseFrom(last).getIndex() + 1;
+        } catch (IOException e) {
+            return 0; // the magic, whose first byte is a length beyond its end
+        }
     }
 
     /**

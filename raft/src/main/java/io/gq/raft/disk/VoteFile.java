@@ -33,13 +33,14 @@ public final class VoteFile {
     public static Optional<RaftStorageMetadata> decode(ByteBuffer content) {
         try {
             Properties properties = new Properties();
-            properties.load(new StringReader(StandardCharsets.UTF_8
+            String text = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(content.duplicate())
-                    .toString()));
+                    .toString();
+            properties.load(new StringReader(text));
             long term = Long.parseLong(properties.getProperty("term", ""));
             String votedFor = properties.getProperty("votedFor");
-            return votedFor == null || votedFor.contains("=") || !fitsChecksum(properties)
+            return votedFor == null || votedFor.contains("=") || !isIntact(properties, text)
                     ? Optional.empty()
                     : Optional.of(RaftStorageMetadata.valueOf(term, RaftPeerId.getRaftPeerId(votedFor)));
         } catch (IOException | IllegalArgumentException e) {
@@ -47,11 +48,12 @@ public final class VoteFile {
         }
     }
 
-    /** True also for a file that Ratis wrote, which has no checksum. */
-    private static boolean fitsChecksum(Properties properties) {
+    /** A file that Ratis wrote has no checksum. Neither has one that has lost its end, and with it a part of the vote. */
+    private static boolean isIntact(Properties properties, String text) {
         String written = properties.getProperty(CHECKSUM);
         return written == null
-                || written.equals(checksum(properties.getProperty("term"), properties.getProperty("votedFor")));
+                ? properties.size() == 2 && text.endsWith("\n")
+                : written.equals(checksum(properties.getProperty("term"), properties.getProperty("votedFor")));
     }
 
     private static String checksum(String term, String votedFor) {

@@ -100,7 +100,7 @@ final class LogStorage {
         Collections.reverse(deleted);
         truncationQueued(index);
         CompletableFuture<Long> truncated = writer.submit(index - 1, () -> {
-            files.truncate(deleted, remainder);
+            files.truncate(index, deleted, remainder);
             payloadsRemoved.join();
             writer.resetFlushIndex(index - 1);
             truncationDone();

@@ -5,6 +5,7 @@ import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.FileWrite;
 import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.disk.VoteFile;
+import io.gq.raft.disk.WholeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -58,10 +59,12 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private final Object writing = new Object();
     private final LogDirectory segments;
     private boolean voteUnsynced;
+    private long writtenEndIndex;
 
     // Guarded by the monitor: the end of the log, and what its files still lack.
     private long startIndex;
     private long endPosition;
+    private long endIndex;
     private List<Change> unwritten = new ArrayList<>();
     private @Nullable List<ByteBuffer> unwrittenEntries;
     private boolean unwrittenRoll;
@@ -170,11 +173,12 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         unloggedRolls.clear();
     }
 
-    /** Appends encoded entries to the open segment without making them durable. */
-    public void write(ByteBuffer entries) throws IOException {
+    /** Appends encoded entries to the open segment without making them durable. They survive the process, so they count as stored. */
+    public void write(ByteBuffer entries, long lastIndex) throws IOException {
         change(() -> {
-            enqueue(entries);
+            enqueue(entries, lastIndex);
             writeUnwritten();
+            recordEnd();
         });
     }
 
@@ -182,15 +186,15 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
      * Appends encoded entries to the open segment, without waiting for the disk. The buffers must not be modified afterwards.
      *
      * @param payloads those of these and earlier entries that are not durable yet
-     * @return completes with true once all of that is durable, or with false if it takes a call of {@link #sync}
+     * @return completes with true once all of that is durable, or with false if it takes a call of {@link #syncUnlogged}
      */
-    public synchronized CompletableFuture<Boolean> append(ByteBuffer entries, List<FileWrite> payloads)
+    public synchronized CompletableFuture<Boolean> append(ByteBuffer entries, long lastIndex, List<FileWrite> payloads)
             throws IOException {
         checkOpen();
         List<WalRecord> records = new ArrayList<>(unloggedRolls.size() + payloads.size() + 1);
         payloads.forEach(payload -> records.add(WalRecord.payload(group, payload)));
         records.addAll(unloggedRolls);
-        records.add(enqueue(entries));
+        records.add(enqueue(entries, lastIndex));
         unloggedRolls.clear();
         boolean logs = !segmentIsNew && entries.remaining() <= LOGGED_BYTES_MAX && wal.isEnabled();
         segmentIsNew = false;
@@ -199,6 +203,11 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         }
         CompletableFuture<Boolean> logged = wal.append(records, member);
         return created.getNow(false) ? logged : logged.thenCombine(created, Boolean::logicalAnd);
+    }
+
+    private synchronized WalRecord enqueue(ByteBuffer entries, long lastIndex) {
+        endIndex = lastIndex + 1;
+        return enqueue(entries);
     }
 
     private synchronized WalRecord enqueue(ByteBuffer entries) {
@@ -268,7 +277,18 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         change(() -> {
             writeUnwritten();
             segments.sync();
+            recordEnd();
         });
+    }
+
+    /** As {@link #sync}, for entries that the write-ahead log does not hold. Only the recorded end can reveal their loss, so it is synced too. */
+    public void syncUnlogged() throws IOException {
+        sync();
+        change(wal.ends()::sync);
+    }
+
+    private void recordEnd() throws IOException {
+        wal.ends().raiseLog(group, writtenEndIndex);
     }
 
     /** Payloads come first, so that the group's own files never hold an entry without its payload. */
@@ -277,6 +297,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         List<Path> purged;
         ByteBuffer unregistered;
         synchronized (this) {
+            writtenEndIndex = endIndex;
             unregistered = registration;
             registration = null;
             purged = takeUnpurged();
@@ -313,12 +334,17 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     /**
      * Removes the end of the log durably, leaving no open segment.
      *
+     * @param index the first entry to remove
      * @param deleted entire segments, newest first, so that a crash leaves no hole
      */
-    public void truncate(List<Path> deleted, @Nullable Remainder remainder) throws IOException {
+    public void truncate(long index, List<Path> deleted, @Nullable Remainder remainder) throws IOException {
         change(() -> {
             finish();
             wal.release(group);
+            synchronized (this) {
+                endIndex = index;
+            }
+            wal.ends().lowerLog(group, index);
             segments.truncate(deleted, remainder);
         });
     }
@@ -326,6 +352,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private void finish() throws IOException {
         writeUnwritten();
         segments.finish();
+        recordEnd();
         writeVote();
     }
 

@@ -236,7 +236,7 @@ public final class LogWriter {
             if (!mayWait) {
                 return Progress.NEEDS_POOL;
             }
-            files.sync();
+            files.syncUnlogged();
         }
         raiseFlushIndex(lastIndex());
         listener.flushed(() ->
@@ -306,11 +306,11 @@ public final class LogWriter {
         batch.forEach(append -> entries.add(append.entry()));
         ByteBuffer bytes = RaftLogFiles.encode(entries);
         if (synced) {
-            CompletableFuture<Boolean> appended = files.append(bytes, journaled);
+            CompletableFuture<Boolean> appended = files.append(bytes, lastIndex(), journaled);
             journaled.clear();
             return appended;
         }
-        files.write(bytes);
+        files.write(bytes, lastIndex());
         if (backgroundSyncDue.compareAndSet(false, true)) {
             threads.scheduler()
                     .after(BACKGROUND_SYNC_DELAY, () -> threads.pool().execute(this::syncInBackground));

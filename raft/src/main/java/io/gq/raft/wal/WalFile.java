@@ -2,11 +2,15 @@ package io.gq.raft.wal;
 
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
+import io.gq.raft.disk.WholeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +18,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the write-ahead log, named {@code <sequence>-<salt>.wal}. It holds blocks, followed by zeros. Big-endian:
+ * One file of the write-ahead log, named {@code <sequence>-<salt>.wal}. It holds blocks, followed by {@link UnusedSpace}. Big-endian:
  *
  * <pre>
  *   int32  magic, "GQW1"
@@ -23,49 +27,69 @@ import org.jspecify.annotations.Nullable;
  *   bytes  body: {@link WalRecord}s
  * </pre>
  *
- * <p>A block is written only after the previous one is synced. An invalid block is therefore a torn write if it is the last one, and
- * corruption if a valid block follows it. The salt keeps a user's record that imitates a block from being taken for one.
+ * <p>A block is written only after the previous one is synced, so only the last one can be torn. The salt keeps a user's record that
+ * imitates a block from being taken for one.
  *
  * <p>Not thread-safe.
  */
 final class WalFile {
-    /** @param corrupt whether a block that had been synced is invalid; its records are missing */
-    record Content(List<WalRecord> records, boolean corrupt) {}
+    /** @param damage present if a block that had been synced is invalid or missing */
+    record Content(List<WalRecord> records, Optional<String> damage) {}
 
     private static final int MAGIC = 0x47515731;
     private static final int HEADER_BYTES = 3 * Integer.BYTES;
     private static final Pattern NAME = Pattern.compile("([0-9]{18})-([0-9a-f]{16})\\.wal");
 
-    /** Syncing bytes that overwrite zeros needs no update of the file system's metadata. For a large block, the zeros would cost more. */
-    private static final int PREALLOCATE_BYTES = 256 << 10;
-
-    private static final ByteBuffer ZEROS =
-            ByteBuffer.allocate(PREALLOCATE_BYTES).asReadOnlyBuffer();
-
     private final StorageFiles files;
     private final Path directory;
     private final long sequence;
     private final long salt;
+    private final boolean witnessed;
+    private final UnusedSpace unused;
 
     private @Nullable StorageFile file;
-    private long endPosition;
-    private long allocatedBytes;
+    private volatile boolean hasBlocks;
 
-    WalFile(StorageFiles files, Path directory, long sequence, long salt) {
+    /** Everything before it has been synced. */
+    private long endPosition;
+
+    /** @param witnessed whether it has the format of feature level 5, and its length is recorded outside it */
+    WalFile(StorageFiles files, Path directory, long sequence, long salt, boolean witnessed) {
         this.files = files;
         this.directory = directory;
         this.sequence = sequence;
         this.salt = salt;
+        this.witnessed = witnessed;
+        this.unused = new UnusedSpace(witnessed);
     }
 
-    /** Returns the files in the directory, oldest first. */
-    static List<WalFile> list(StorageFiles files, Path directory) throws IOException {
-        return files.list(directory).stream()
-                .map(name -> NAME.matcher(name.toString()))
-                .filter(Matcher::matches)
-                .map(name -> new WalFile(
-                        files, directory, Long.parseLong(name.group(1)), Long.parseUnsignedLong(name.group(2), 16)))
-                .toList();
+    /**
+     * Returns the files in the directory, oldest first.
+     *
+     * @param syncedLengths by {@link #id}, as far as they are recorded
+     */
+    static List<WalFile> list(StorageFiles files, Path directory, Map<UUID, Long> syncedLengths) throws IOException {
+        List<WalFile> all = new ArrayList<>();
+        for (Path path : files.list(directory)) {
+            Matcher name = NAME.matcher(path.toString());
+            if (name.matches()) {
+                long sequence = Long.parseLong(name.group(1));
+                long salt = Long.parseUnsignedLong(name.group(2), 16);
+                long synced = syncedLengths.getOrDefault(new UUID(sequence, salt), 0L);
+                WalFile file = new WalFile(files, directory, sequence, salt, synced > 0);
+                file.endPosition = synced;
+                all.add(file);
+            }
+        }
+        return all;
+    }
+
+    UUID id() {
+        return new UUID(sequence, salt);
+    }
+
+    boolean isWitnessed() {
+        return witnessed;
     }
 
     long sequence() {
@@ -74,6 +98,11 @@ final class WalFile {
 
     long endPosition() {
         return endPosition;
+    }
+
+    /** Whether an earlier process has left a valid block in it, or this one has synced one. */
+    boolean hasBlocks() {
+        return hasBlocks;
     }
 
     Path path() {
@@ -85,8 +114,9 @@ final class WalFile {
      * Writes and syncs one block; the first call creates the file. After a failure it must not be called again.
      *
      * @param buffers returns a buffer with that many bytes remaining
+     * @return whether the block lies within space that was durable before
      */
-    void append(List<WalRecord> records, IntFunction<ByteBuffer> buffers) throws IOException {
+    boolean append(List<WalRecord> records, IntFunction<ByteBuffer> buffers) throws IOException {
         if (file == null) {
             file = files.open(path());
             files.syncDirectory(directory);
@@ -96,24 +126,28 @@ final class WalFile {
             length += record.sizeBytes();
         }
         int size = HEADER_BYTES + length;
-        boolean preallocates = endPosition + size > allocatedBytes && size < PREALLOCATE_BYTES / 4;
-        ByteBuffer block = buffers.apply(size + (preallocates ? PREALLOCATE_BYTES : 0));
+        boolean preallocated = endPosition + size <= unused.endPosition();
+        ByteBuffer added = unused.allocateAfter(endPosition, size);
+        ByteBuffer block = buffers.apply(size + added.remaining());
         block.position(HEADER_BYTES);
         records.forEach(record -> record.encode(block));
-        block.put(ZEROS.slice(0, block.remaining()));
+        block.put(added);
         int checksum = checksum(endPosition, block.slice(HEADER_BYTES, length));
         block.rewind().putInt(MAGIC).putInt(length).putInt(checksum).rewind();
         file.write(block, endPosition);
         file.force();
-        allocatedBytes = Math.max(allocatedBytes, endPosition + block.limit());
         endPosition += size;
+        hasBlocks = true;
+        return preallocated;
     }
 
     Content read() throws IOException {
         List<WalRecord> records = new ArrayList<>();
         ByteBuffer bytes = files.exists(path()) ? WholeFiles.read(files, path()) : ByteBuffer.allocate(0);
-        boolean corrupt = false;
-        int expected = 0;
+        UnusedSpace space = new UnusedSpace(witnessed);
+        long filledBeforeLast = 0;
+        int firstInvalid = -1;
+        int end = 0;
         int position = 0;
         while (position <= bytes.limit() - HEADER_BYTES) {
             ByteBuffer body = body(bytes, position);
@@ -121,14 +155,50 @@ final class WalFile {
                 position++;
                 continue;
             }
-            corrupt |= position != expected;
+            if (position != end && firstInvalid < 0) {
+                firstInvalid = end;
+            }
+            filledBeforeLast = space.endPosition();
+            space.allocateAfter(position, HEADER_BYTES + body.remaining());
             position += HEADER_BYTES + body.remaining();
-            expected = position;
+            end = position;
             while (body.hasRemaining()) {
                 records.add(WalRecord.decode(body));
             }
         }
-        return new Content(records, corrupt);
+        hasBlocks |= end > 0;
+        // The filler that was written with the last block is durable only if that block was synced.
+        boolean lastWasSynced = end <= endPosition || startsBlock(bytes, end);
+        if (firstInvalid < 0
+                && (end < endPosition
+                        || (witnessed
+                                && !endsIntact(bytes, end, lastWasSynced ? space.endPosition() : filledBeforeLast)))) {
+            firstInvalid = end;
+        }
+        return new Content(
+                records,
+                firstInvalid < 0
+                        ? Optional.empty()
+                        : Optional.of(path() + " is corrupt or has lost its end, at position " + firstInvalid));
+    }
+
+    /** Whether the last valid block is followed by unused space or by a torn write. */
+    private static boolean endsIntact(ByteBuffer bytes, int end, long filledEnd) {
+        if (bytes.limit() < filledEnd) {
+            return false;
+        }
+        if (UnusedSpace.isTorn(bytes, end, end + HEADER_BYTES, filledEnd)) {
+            return true;
+        }
+        if (!startsBlock(bytes, end)) {
+            return false;
+        }
+        long blockEnd = (long) end + HEADER_BYTES + bytes.getInt(end + Integer.BYTES);
+        return UnusedSpace.isTorn(bytes, end, blockEnd, filledEnd) && UnusedSpace.isFilled(bytes, blockEnd, filledEnd);
+    }
+
+    private static boolean startsBlock(ByteBuffer bytes, int position) {
+        return position <= bytes.limit() - HEADER_BYTES && bytes.getInt(position) == MAGIC;
     }
 
     private @Nullable ByteBuffer body(ByteBuffer bytes, int position) {

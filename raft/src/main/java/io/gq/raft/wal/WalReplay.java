@@ -4,7 +4,9 @@ import io.gq.core.GroupId;
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
 import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.disk.VoteFile;
+import io.gq.raft.disk.WholeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -36,11 +38,13 @@ final class WalReplay {
 
     private final StorageFiles files;
     private final GroupCreations creations;
+    private final SyncedEnds ends;
     private final Map<GroupId, Changes> groups = new HashMap<>();
 
-    WalReplay(StorageFiles files, GroupCreations creations) {
+    WalReplay(StorageFiles files, GroupCreations creations, SyncedEnds ends) {
         this.files = files;
         this.creations = creations;
+        this.ends = ends;
     }
 
     void add(WalRecord record) {
@@ -80,6 +84,19 @@ final class WalReplay {
         } else if (changes.vote != null) {
             applyVote(changes.vote, directory.resolve(VoteFile.NAME));
         }
+        if (files.exists(directory.resolve(VoteFile.NAME))) {
+            ends.raiseLog(group, endIndex(changes.log));
+        }
+    }
+
+    private static long endIndex(List<WalRecord> log) {
+        long end = 0;
+        for (int i = log.size() - 1; i >= 0 && end == 0; i--) {
+            if (log.get(i).kind() == WalRecord.Kind.ENTRIES) {
+                end = RaftLogFiles.endIndex(log.get(i).bytes());
+            }
+        }
+        return end;
     }
 
     /** A group is registered before it writes a vote that was not logged, so the file cannot hold a later one. */

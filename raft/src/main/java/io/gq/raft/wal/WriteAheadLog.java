@@ -6,14 +6,13 @@ import io.gq.core.GroupId;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.time.Scheduler;
-import io.gq.raft.disk.Directories;
+import io.gq.raft.disk.SyncedEnds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +47,7 @@ public final class WriteAheadLog implements AutoCloseable {
      * @param directory holds only this log
      * @param groupDirectory where a group keeps its log and vote
      * @param payloadDirectory where a group keeps its payloads
+     * @param ends records the length of each file, and the end of each group's own log
      * @param features decide which records are written, so that every version that can open the data directory can replay them
      * @param fileBytes the size at which a new file is started
      * @param fastWriter runs the writes and syncs that groups wait for, while the disk is fast
@@ -59,6 +60,7 @@ public final class WriteAheadLog implements AutoCloseable {
             Function<GroupId, Path> groupDirectory,
             Function<GroupId, Path> payloadDirectory,
             GroupCreations creations,
+            SyncedEnds ends,
             Features features,
             long fileBytes,
             LongSupplier nanoClock,
@@ -96,9 +98,13 @@ public final class WriteAheadLog implements AutoCloseable {
     /** The groups of a topic are deleted one by one; waiting lets them share one change of file. */
     static final Duration ERASE_DELAY = Duration.ofSeconds(2);
 
+    /** The filler reveals the loss of small blocks. For one that enlarged the file, the recorded length has to become durable. */
+    static final Duration LENGTH_SYNC_DELAY = Duration.ofSeconds(1);
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Setup setup;
+    private final WalEvidence evidence;
     private final List<Part> parts = new CopyOnWriteArrayList<>();
 
     /** Groups whose own files may lack logged records, and that no open {@link Member} can repair. */
@@ -107,6 +113,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private final Object reclaiming = new Object();
     private final AtomicBoolean reclaimScheduled = new AtomicBoolean();
     private boolean corrupt;
+    private boolean missingFilesForgotten;
 
     private final Deque<Pending> queue = new ArrayDeque<>();
     private boolean writeScheduled; // guarded by queue
@@ -120,12 +127,11 @@ public final class WriteAheadLog implements AutoCloseable {
     private long lastSequence;
     private long retryAtNanos;
     private boolean closed;
-
-    /** Whether the {@link #marker} is known to be durable. */
-    private boolean marked;
+    private final AtomicBoolean lengthSyncScheduled = new AtomicBoolean();
 
     private WriteAheadLog(Setup setup) {
         this.setup = setup;
+        this.evidence = new WalEvidence(setup.files(), setup.directory(), setup.ends());
         this.retryAtNanos = setup.nanoClock().getAsLong();
     }
 
@@ -135,12 +141,9 @@ public final class WriteAheadLog implements AutoCloseable {
      */
     public static WriteAheadLog open(Setup setup) throws IOException {
         WriteAheadLog log = new WriteAheadLog(setup);
-        WalReplay replay = new WalReplay(setup.files(), setup.creations());
-        for (WalFile file : WalFile.list(setup.files(), setup.directory())) {
-            log.load(file, replay);
-        }
-        if (log.parts.isEmpty() && setup.files().exists(log.marker())) {
-            LOG.error("the files of the write-ahead log are missing directory={}", setup.directory());
+        WalReplay replay = log.newReplay();
+        for (String damage : log.evidence.read((file, records) -> log.load(file, records, replay))) {
+            LOG.error("the write-ahead log is damaged, so no replica in it is trusted damage=\"{}\"", damage);
             log.corrupt = true;
         }
         Parallel.forEach(replay.groups(), setup.background(), group -> {
@@ -167,36 +170,30 @@ public final class WriteAheadLog implements AutoCloseable {
     public record Backlog(int records, Set<GroupId> created) {}
 
     /** Changes nothing. */
-    public static Backlog verify(StorageFiles files, Path directory) throws IOException, DamagedReplicaException {
-        List<WalFile> all = WalFile.list(files, directory);
-        if (all.isEmpty() && files.exists(marker(directory))) {
-            throw new DamagedReplicaException("the files of the write-ahead log in " + directory + " are missing");
+    public static Backlog verify(StorageFiles files, Path directory, SyncedEnds ends)
+            throws IOException, DamagedReplicaException {
+        List<WalRecord> records = new ArrayList<>();
+        List<String> damage = new WalEvidence(files, directory, ends).read((file, found) -> records.addAll(found));
+        if (!damage.isEmpty()) {
+            throw new DamagedReplicaException(String.join("; ", damage));
         }
-        int records = 0;
-        Set<GroupId> created = new HashSet<>();
-        for (WalFile file : all) {
-            WalFile.Content content = file.read();
-            if (content.corrupt()) {
-                throw new DamagedReplicaException(file.path() + " has a corrupt block");
-            }
-            records += content.records().size();
-            content.records().stream()
-                    .filter(record -> record.kind() == WalRecord.Kind.CREATE)
-                    .forEach(record -> created.add(record.group()));
-        }
-        return new Backlog(records, created);
+        return new Backlog(
+                records.size(),
+                records.stream()
+                        .filter(record -> record.kind() == WalRecord.Kind.CREATE)
+                        .map(WalRecord::group)
+                        .collect(Collectors.toSet()));
     }
 
-    private void load(WalFile file, WalReplay replay) throws IOException {
-        WalFile.Content content = file.read();
+    private WalReplay newReplay() {
+        return new WalReplay(setup.files(), setup.creations(), setup.ends());
+    }
+
+    private void load(WalFile file, List<WalRecord> records, WalReplay replay) {
         Part part = new Part(file, new ConcurrentHashMap<>());
-        for (WalRecord record : content.records()) {
+        for (WalRecord record : records) {
             replay.add(record);
             part.members().put(record.group(), SYNCED);
-        }
-        if (content.corrupt()) {
-            LOG.error("the write-ahead log is corrupt file={}", file.path());
-            corrupt = true;
         }
         parts.add(part);
         lastSequence = file.sequence();
@@ -214,6 +211,10 @@ public final class WriteAheadLog implements AutoCloseable {
     /** Whether it also takes payloads and rolls. */
     boolean isJournaling() {
         return setup.features().has(Feature.JOURNALED_PAYLOADS);
+    }
+
+    public SyncedEnds ends() {
+        return setup.ends();
     }
 
     GroupCreations creations() {
@@ -314,9 +315,13 @@ public final class WriteAheadLog implements AutoCloseable {
                 setup.creations().syncDirectories();
             }
             long start = setup.nanoClock().getAsLong();
-            part.file().append(records, blocks::take);
+            boolean first = !part.file().hasBlocks();
+            boolean preallocated = part.file().append(records, blocks::take);
             speed.record(setup.nanoClock().getAsLong() - start);
-            mark();
+            evidence.appended(part.file(), first);
+            if (!first && !preallocated && part.file().isWitnessed()) {
+                syncLengthSoon();
+            }
             if (part.file().endPosition() >= setup.fileBytes()) {
                 seal();
             }
@@ -329,35 +334,26 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Exists beside the directory while groups depend on a file in it, which reveals a log that someone has deleted. */
-    private static Path marker(Path directory) {
-        return directory.resolveSibling(directory.getFileName() + ".in-use");
-    }
-
-    private Path marker() {
-        return marker(setup.directory());
-    }
-
-    private void mark() throws IOException {
-        if (!marked) {
-            setup.files().open(marker()).close();
-            setup.files().syncDirectory(Directories.parent(marker()));
-            marked = true;
+    private void syncLengthSoon() {
+        if (lengthSyncScheduled.compareAndSet(false, true)) {
+            setup.scheduler().after(LENGTH_SYNC_DELAY, () -> setup.background().execute(this::syncLength));
         }
     }
 
-    /** Removes the marker unless a synced block remains after the oldest {@code deletedFiles} files are gone. */
-    private void unmark(int deletedFiles) throws IOException {
-        synchronized (writing) {
-            if (parts.stream().skip(deletedFiles).allMatch(part -> part.file().endPosition() == 0)) {
-                marked = false;
-                setup.files().delete(marker());
-                setup.files().syncDirectory(Directories.parent(marker()));
-            }
+    private void syncLength() {
+        lengthSyncScheduled.set(false);
+        try {
+            setup.ends().sync();
+        } catch (IOException e) {
+            LOG.warn("cannot sync the length of the write-ahead log cause={}", e.toString());
         }
     }
 
     private @Nullable Part activePart(List<Pending> block) throws IOException {
+        boolean witnessed = setup.ends().isEnabled();
+        if (active != null && active.file().isWitnessed() != witnessed) {
+            seal(); // the upgrade has been finalized
+        }
         if (active != null || closed) {
             return active;
         }
@@ -373,8 +369,8 @@ public final class WriteAheadLog implements AutoCloseable {
             return null;
         }
         setup.files().createDirectories(setup.directory());
-        Part part =
-                new Part(new WalFile(setup.files(), setup.directory(), ++lastSequence, now), new ConcurrentHashMap<>());
+        WalFile file = new WalFile(setup.files(), setup.directory(), ++lastSequence, now, witnessed);
+        Part part = new Part(file, new ConcurrentHashMap<>());
         active = part; // first, or reclaim() would take it for a full file
         parts.add(part);
         expiresSoon = false;
@@ -416,6 +412,7 @@ public final class WriteAheadLog implements AutoCloseable {
                 return;
             }
         }
+        setup.ends().sync(); // it is the only evidence of those records from now on
         if (!appendNow(WalRecord.release(group), SYNCED)) {
             throw new IOException("cannot write to the write-ahead log in " + setup.directory());
         }
@@ -441,7 +438,7 @@ public final class WriteAheadLog implements AutoCloseable {
     /** Makes the files of a closed group complete and independent of this log. Must precede opening or rewriting them. */
     public void restore(GroupId group) throws IOException {
         if (unrestored.contains(group)) {
-            WalReplay replay = new WalReplay(setup.files(), setup.creations());
+            WalReplay replay = newReplay();
             synchronized (reclaiming) {
                 for (Part part : parts) {
                     Part written = active;
@@ -472,8 +469,8 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private static void readGroup(WalFile file, GroupId group, WalReplay replay) throws IOException {
         WalFile.Content content = file.read();
-        if (content.corrupt()) {
-            throw new IOException(file.path() + " is corrupt; restart the broker to rebuild its replicas");
+        if (content.damage().isPresent()) {
+            throw new IOException(content.damage().get() + "; restart the broker to rebuild its replicas");
         }
         content.records().stream()
                 .filter(record -> record.group().equals(group))
@@ -516,7 +513,7 @@ public final class WriteAheadLog implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality")
     public void reclaim() {
         synchronized (reclaiming) {
-            if (corrupt) {
+            if (corrupt && !missingFilesForgotten) {
                 forgetMissingFiles();
             }
             for (Part part : parts) {
@@ -529,10 +526,17 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private void forgetMissingFiles() {
         try {
-            unmark(0);
+            synchronized (writing) {
+                evidence.forgetAllBut(files(0));
+            }
+            missingFilesForgotten = true;
         } catch (IOException e) {
-            LOG.warn("cannot delete file={}", marker(), e);
+            LOG.warn("cannot reset the record of the write-ahead log's files cause={}", e.toString());
         }
+    }
+
+    private List<WalFile> files(int skipped) {
+        return parts.stream().skip(skipped).map(Part::file).toList();
     }
 
     private boolean isNeededToRestore(Part part) {
@@ -545,7 +549,11 @@ public final class WriteAheadLog implements AutoCloseable {
                 return false;
             }
             Parallel.forEach(List.copyOf(part.members().values()), setup.background(), Member::sync);
-            unmark(1);
+            setup.ends().setWalFile(part.file().id(), 0);
+            setup.ends().sync();
+            synchronized (writing) {
+                evidence.unmarkExcept(files(1));
+            }
             part.file().delete();
             parts.remove(0);
             return true;

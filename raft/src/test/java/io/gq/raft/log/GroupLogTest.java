@@ -14,6 +14,7 @@ import io.gq.raft.FakeLeader;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.disk.VoteFile;
 import io.gq.raft.wal.GroupLogFiles;
 import io.gq.raft.wal.LogWriter;
@@ -251,6 +252,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
                 group -> directory,
                 group -> directory,
                 new RegistryFiles(disk),
+                SyncedEnds.read(disk, directory, () -> featureLevel),
                 () -> featureLevel,
                 1 << 20,
                 () -> 0,
@@ -259,6 +261,8 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
                 tasks::add,
                 tasks::add));
         RecoveredLog recovered = RecoveredLog.read(directory, ENTRY_BYTES_MAX, true, disk);
+        wal.ends()
+                .checkLog(new GroupId(new UUID(1, 2)), Math.max(recovered.tail().endIndex(), checkpointIndex + 1));
         recovered.continueFrom(new LogPosition(term, checkpointIndex));
         GroupLogFiles files = new GroupLogFiles(
                 new GroupId(new UUID(1, 2)),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.replication.FileWrite;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.testing.FaultyFiles;
 import io.gq.testing.ManualScheduler;
 import java.io.IOException;
@@ -126,6 +127,7 @@ final class LogWriterTest implements LogWriter.Listener {
                 group -> GROUP,
                 group -> GROUP,
                 new RegistryFiles(disk),
+                SyncedEnds.read(disk, Path.of("/"), () -> featureLevel),
                 () -> featureLevel,
                 1 << 20,
                 () -> 0,

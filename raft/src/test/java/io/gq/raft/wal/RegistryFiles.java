@@ -2,6 +2,7 @@ package io.gq.raft.wal;
 
 import io.gq.core.GroupId;
 import io.gq.core.io.StorageFiles;
+import io.gq.raft.disk.WholeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

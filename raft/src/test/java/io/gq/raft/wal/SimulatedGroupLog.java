@@ -1,12 +1,16 @@
 package io.gq.raft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.GroupId;
 import io.gq.core.io.StorageFile;
+import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.FileWrite;
 import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.disk.VoteFile;
+import io.gq.raft.disk.WholeFiles;
 import io.gq.testing.FaultyFiles;
 import io.gq.testing.Seeds;
 import java.io.IOException;
@@ -18,8 +22,11 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /** One group of {@link WalSimulationTest}: changes its files at random, and knows what they must hold. */
@@ -137,7 +144,7 @@ final class SimulatedGroupLog {
             startedSegment();
         }
         byte[] payload = files.isJournaling() ? bytes() : new byte[0];
-        Entry entry = new Entry(nextIndex++, segment, position, bytes(), payloadEnd, payload);
+        Entry entry = new Entry(nextIndex, segment, position, encode(nextIndex++), payloadEnd, payload);
         entries.add(entry);
         position += entry.bytes().length;
         payloadEnd += payload.length;
@@ -145,7 +152,17 @@ final class SimulatedGroupLog {
                 ? List.of()
                 : List.of(new FileWrite(PAYLOAD_FILE, entry.payloadPosition(), ByteBuffer.wrap(payload)));
         unsyncedPayloads.addAll(payloads);
-        inFlight = files.append(ByteBuffer.wrap(entry.bytes()), payloads);
+        inFlight = files.append(ByteBuffer.wrap(entry.bytes()), entry.index(), payloads);
+    }
+
+    private byte[] encode(long index) throws IOException {
+        return RaftLogFiles.encode(List.of(LogEntryProto.newBuilder()
+                        .setTerm(1)
+                        .setIndex(index)
+                        .setStateMachineLogEntry(
+                                StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(bytes())))
+                        .build()))
+                .array();
     }
 
     private byte[] bytes() {
@@ -164,7 +181,7 @@ final class SimulatedGroupLog {
         if (logged.isDone()) {
             inFlight = null;
             if (!logged.join()) {
-                files.sync();
+                files.syncUnlogged();
             }
             acknowledgedEnd = nextIndex;
         }
@@ -174,7 +191,7 @@ final class SimulatedGroupLog {
         if (seeds.oneIn(4)) {
             // The next segment gets the same name, so stale records would corrupt it.
             acknowledgedEnd = segment;
-            files.truncate(List.of(LogDirectory.openSegment(directory, segment)), null);
+            files.truncate(segment, List.of(LogDirectory.openSegment(directory, segment)), null);
             entries.removeIf(entry -> entry.segment() == segment);
             nextIndex = segment;
             hasSegment = false;
@@ -209,12 +226,13 @@ final class SimulatedGroupLog {
         files.close();
         wal.restore(id);
         assertRecovered();
+        acknowledgedEnd = 0;
+        wal.ends().lowerLog(id, 0);
         entries.clear();
         unsyncedPayloads.clear();
         hasSegment = false;
         segment = 0;
         nextIndex = 0;
-        acknowledgedEnd = 0;
         payloadEnd = 0;
         purgedEnd = 0;
         for (RaftLogFiles.Segment stored : segments()) {
@@ -293,6 +311,19 @@ final class SimulatedGroupLog {
                         .isEqualTo(segments.get(i - 1).endIndex() + 1);
             }
             assertNothingRevived(stored);
+        }
+    }
+
+    /** The recorded end reveals the loss of any acknowledged entry, and demands none that the files lack. */
+    void assertEndIsRecorded(SyncedEnds ends) throws IOException, DamagedReplicaException {
+        long storedEnd = entries.isEmpty() ? nextIndex : entries.get(0).index();
+        for (Entry entry : entries) {
+            storedEnd += entry.index() == storedEnd && isStored(entry) ? 1 : 0;
+        }
+        ends.checkLog(id, storedEnd);
+        if (ends.isEnabled() && acknowledgedEnd > 0) {
+            assertThatThrownBy(() -> ends.checkLog(id, acknowledgedEnd - 1), "group %s", id)
+                    .isInstanceOf(DamagedReplicaException.class);
         }
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.Feature;
 import io.gq.core.GroupId;
+import io.gq.core.replication.DamagedReplicaException;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.testing.FaultyFiles;
 import io.gq.testing.ManualScheduler;
 import io.gq.testing.PowerLostException;
@@ -42,7 +44,7 @@ final class WalSimulationTest {
         Simulation(Seeds seeds) throws IOException {
             this.seeds = seeds;
             this.disk = new FaultyFiles(seeds.seed());
-            this.featureLevel = (seeds.oneIn(4) ? Feature.WRITE_AHEAD_LOG : Feature.JOURNALED_PAYLOADS).level();
+            this.featureLevel = seeds.oneIn(2) ? Feature.SYNC_WITNESSES.level() : seeds.between(3, 4);
             this.wal = open();
             for (int i = 0; i < 4; i++) {
                 groups.add(new SimulatedGroupLog(new GroupId(new UUID(1, i)), seeds, disk, wal));
@@ -56,6 +58,7 @@ final class WalSimulationTest {
                     SimulatedGroupLog::directory,
                     SimulatedGroupLog::payloadDirectory,
                     new RegistryFiles(disk),
+                    SyncedEnds.read(disk, Path.of("/"), () -> featureLevel),
                     () -> featureLevel,
                     6_000,
                     () -> nanos,
@@ -66,7 +69,7 @@ final class WalSimulationTest {
         }
 
         /** Returns whether something acknowledged was missing from a group's own files before the replay. */
-        boolean run() throws IOException {
+        boolean run() throws IOException, DamagedReplicaException {
             disk.powerOffAt(seeds.between(1, 400));
             for (int step = 0; step < 300; step++) {
                 nanos += 100_000_000;
@@ -87,8 +90,10 @@ final class WalSimulationTest {
             disk.crash();
 
             assertThat(disk.list(WAL)).isEmpty();
+            SyncedEnds ends = SyncedEnds.read(disk, Path.of("/"), () -> featureLevel);
             for (SimulatedGroupLog group : groups) {
                 group.assertRecovered();
+                group.assertEndIsRecorded(ends);
             }
             return incomplete;
         }

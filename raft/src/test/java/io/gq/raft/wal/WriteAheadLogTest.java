@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.replication.FileWrite;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.testing.FaultyFiles;
 import io.gq.testing.ManualScheduler;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class WriteAheadLogTest {
@@ -30,6 +32,7 @@ final class WriteAheadLogTest {
     private final FaultyFiles disk = new FaultyFiles(1);
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final ManualScheduler scheduler = new ManualScheduler();
+    private int featureLevel = Feature.LEVEL_KNOWN;
     private long nanos;
     private long clockStepNanos;
     private int slowWrites;
@@ -41,7 +44,8 @@ final class WriteAheadLogTest {
                 group -> Path.of("/groups"),
                 group -> Path.of("/payloads"),
                 new RegistryFiles(disk),
-                () -> Feature.LEVEL_KNOWN,
+                SyncedEnds.read(disk, Path.of("/"), () -> featureLevel),
+                () -> featureLevel,
                 fileBytes,
                 () -> nanos += clockStepNanos,
                 scheduler,
@@ -68,8 +72,10 @@ final class WriteAheadLogTest {
         return DIRECTORY.resolve(disk.list(DIRECTORY).get(0));
     }
 
-    @Test
-    void shouldStoreTheReleasedFormat() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"4, 00", "5, a5"})
+    void shouldStoreTheReleasedFormat(int level, String unusedSpace) throws IOException {
+        featureLevel = level;
         WriteAheadLog wal = open(1 << 20);
         CompletableFuture<?> unused = wal.append(List.of(record(GROUP)), SYNCS);
         unused = wal.append(List.of(WalRecord.vote(GROUP, ByteBuffer.wrap(new byte[] {7}))), SYNCS);
@@ -81,7 +87,7 @@ final class WriteAheadLogTest {
                 .isEqualTo("47515731" + "00000072" + "cda5bb25"
                         + "00" + group + "0000000000000003" + "0000000000000004" + "00000002" + "0506"
                         + "01" + group + "0".repeat(32) + "00000001" + "07"
-                        + "02" + group + "0".repeat(32) + "00000000" + "00");
+                        + "02" + group + "0".repeat(32) + "00000000" + unusedSpace);
     }
 
     @Test
@@ -146,27 +152,15 @@ final class WriteAheadLogTest {
         runTasks();
 
         assertThat(logged).allMatch(future -> future.getNow(false));
-        assertThat(disk.operations() - before).isEqualTo(2);
-    }
-
-    @Test
-    void shouldReportCorruptionOfAnyBlockButTheLast() throws IOException {
-        WriteAheadLog wal = open(1 << 20);
-        for (int i = 0; i < 3; i++) {
-            wal.appendNow(record(GROUP), SYNCS);
-        }
-        int blockBytes = 12 + record(GROUP).sizeBytes();
-        for (int position = 0; position < 3 * blockBytes; position++) {
-            disk.flipBit(onlyFile(), position, position % 8);
-            assertThat(open(1 << 20).isCorrupt()).as("position %d", position).isEqualTo(position < 2 * blockBytes);
-            disk.flipBit(onlyFile(), position, position % 8);
-        }
+        assertThat(disk.operations() - before)
+                .as("and one change of mapped memory")
+                .isEqualTo(3);
     }
 
     @Test
     void shouldLetGroupsSyncTheirOwnFilesAfterAFailureAndRecoverLater() throws IOException {
         WriteAheadLog wal = open(1 << 20);
-        disk.failForce(1);
+        disk.failForce(path -> path.startsWith(DIRECTORY), 1);
 
         assertThat(wal.appendNow(record(GROUP), SYNCS)).isFalse();
         assertThat(wal.appendNow(record(GROUP), SYNCS)).isFalse();

@@ -1,17 +1,16 @@
-package io.gq.raft.wal;
+package io.gq.raft.disk;
 
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
-import io.gq.raft.disk.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** Reads and replaces files that fit in memory. */
-final class WholeFiles {
+public final class WholeFiles {
     private WholeFiles() {}
 
-    static ByteBuffer read(StorageFiles files, Path path) throws IOException {
+    public static ByteBuffer read(StorageFiles files, Path path) throws IOException {
         try (StorageFile file = files.open(path)) {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
             file.read(bytes, 0);
@@ -20,7 +19,7 @@ final class WholeFiles {
     }
 
     /** Durable when it returns. After a failure or a crash, the file has either its old or its new content. */
-    static void replace(StorageFiles files, Path path, ByteBuffer content) throws IOException {
+    public static void replace(StorageFiles files, Path path, ByteBuffer content) throws IOException {
         Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
         try (StorageFile file = files.open(temporary)) {
             file.truncate(0);

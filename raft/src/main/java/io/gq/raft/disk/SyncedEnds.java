@@ -1,0 +1,296 @@
+package io.gq.raft.disk;
+
+import io.gq.core.Feature;
+import io.gq.core.Features;
+import io.gq.core.GroupId;
+import io.gq.core.io.StorageFile;
+import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.DamagedReplicaException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records how far each log of a Raft server has been stored: the Raft log of each group, and each file of the write-ahead log. A log that
+ * has lost its end looks like a shorter one, and only a record outside the log can reveal that.
+ *
+ * <p>An end is raised after the log is stored, and lowered durably before the log is truncated, so it is always a lower bound. The file
+ * consists of {@link EndSlot}s and is mapped into memory. A change therefore costs no system call and survives the process immediately. It
+ * survives the machine after {@link #sync}.
+ *
+ * <p>An older version would leave the ends stale, so they stay in memory until the cluster has {@link Feature#SYNC_WITNESSES}.
+ *
+ * <p>Thread-safe. Lock order: {@code syncing}, then the monitor, which is held during I/O only to create or enlarge the file.
+ */
+public final class SyncedEnds implements AutoCloseable {
+    public static final String NAME = "synced-ends";
+
+    private record Key(EndSlot.Kind kind, UUID id) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(SyncedEnds.class);
+    private static final int SLOTS_MIN = 64;
+
+    private final StorageFiles files;
+    private final Path path;
+    private final Features features;
+    private final boolean existed;
+
+    /** By slot number; the first one stands for the header. */
+    private final List<EndSlot> slots = new ArrayList<>(List.of(EndSlot.FREE));
+
+    private final Map<Key, Integer> numbers = new HashMap<>();
+    private final BitSet free = new BitSet();
+    private final ByteBuffer encoded = ByteBuffer.allocate(EndSlot.BYTES);
+    private boolean corrupt;
+    private boolean closed;
+
+    /** Null until the first change, and after a failure. */
+    private @Nullable StorageFile file;
+
+    /** The slots of the file on disk, or 0 if it has to be replaced. */
+    private int storedSlots;
+
+    private long version = 1;
+
+    /** An earlier process may have lowered an end without syncing it. */
+    private volatile long loweredVersion = version;
+
+    private final Object syncing = new Object();
+    private volatile long syncedVersion;
+
+    private SyncedEnds(StorageFiles files, Path path, Features features) {
+        this.files = files;
+        this.path = path;
+        this.features = features;
+        this.existed = files.exists(path);
+    }
+
+    /**
+     * Reads the file if it exists, and changes nothing.
+     *
+     * @param directory of the Raft server
+     */
+    public static SyncedEnds read(StorageFiles files, Path directory, Features features) throws IOException {
+        SyncedEnds ends = new SyncedEnds(files, directory.resolve(NAME), features);
+        if (ends.existed) {
+            ends.load(WholeFiles.read(files, ends.path));
+        }
+        return ends;
+    }
+
+    private synchronized void load(ByteBuffer bytes) {
+        int count = bytes.limit() / EndSlot.BYTES;
+        corrupt = count == 0 || !EndSlot.decode(bytes, 0).equals(Optional.of(EndSlot.header(count)));
+        for (int number = 1; number < count; number++) {
+            Optional<EndSlot> slot = EndSlot.decode(bytes, number);
+            corrupt |= slot.isEmpty();
+            slots.add(slot.orElse(EndSlot.FREE));
+            if (slots.get(number).equals(EndSlot.FREE)) {
+                free.set(number);
+            } else {
+                numbers.put(new Key(slots.get(number).kind(), slots.get(number).id()), number);
+            }
+        }
+        storedSlots = corrupt ? 0 : count;
+    }
+
+    /** Whether the ends are stored. Once true, it stays true. */
+    public boolean isEnabled() {
+        return existed || features.has(Feature.SYNC_WITNESSES);
+    }
+
+    /** @throws DamagedReplicaException if the file is corrupt, so that any log may have lost its end unnoticed */
+    public synchronized void checkIntact() throws DamagedReplicaException {
+        if (corrupt) {
+            throw new DamagedReplicaException(path + " is corrupt, so the ends of the logs cannot be checked");
+        }
+    }
+
+    /** A corrupt file is the evidence for distrusting the replicas, so it is not written until this is called. */
+    public synchronized void allowRepair() {
+        corrupt = false;
+    }
+
+    /**
+     * @param endIndex the index after the last entry that the group's log or its checkpoint holds
+     * @throws DamagedReplicaException if the group had stored more
+     */
+    public void checkLog(GroupId group, long endIndex) throws DamagedReplicaException {
+        long stored = end(logKey(group));
+        if (endIndex < stored) {
+            throw new DamagedReplicaException("the Raft log has lost its end: it holds the entries before index "
+                    + endIndex + ", but those before " + stored + " were stored");
+        }
+    }
+
+    /** The group's own files hold the entries before the index. */
+    public synchronized void raiseLog(GroupId group, long endIndex) throws IOException {
+        if (endIndex > end(logKey(group))) {
+            set(logKey(group), endIndex);
+        }
+    }
+
+    /** Must precede removing the entries from the index on. Durable when it returns. */
+    public void lowerLog(GroupId group, long endIndex) throws IOException {
+        synchronized (this) {
+            if (endIndex < end(logKey(group))) {
+                loweredVersion = version + 1;
+                set(logKey(group), endIndex);
+            }
+        }
+        if (syncedVersion < loweredVersion) { // also after an attempt that failed
+            sync();
+        }
+    }
+
+    /** Returns the synced length of each file of the write-ahead log. */
+    public synchronized Map<UUID, Long> walFiles() {
+        Map<UUID, Long> lengths = new HashMap<>();
+        slots.stream()
+                .filter(slot -> slot.kind() == EndSlot.Kind.WAL)
+                .forEach(slot -> lengths.put(slot.id(), slot.end()));
+        return lengths;
+    }
+
+    /** @param position 0 if the file is about to be deleted */
+    public synchronized void setWalFile(UUID id, long position) throws IOException {
+        set(new Key(EndSlot.Kind.WAL, id), position);
+    }
+
+    private static Key logKey(GroupId group) {
+        return new Key(EndSlot.Kind.LOG, group.value());
+    }
+
+    private synchronized long end(Key key) {
+        Integer number = numbers.get(key);
+        return number == null ? 0 : slots.get(number).end();
+    }
+
+    private void set(Key key, long end) throws IOException {
+        if (end == end(key)) {
+            return;
+        }
+        int number = numbers.computeIfAbsent(key, unused -> allocate());
+        slots.set(number, end == 0 ? EndSlot.FREE : new EndSlot(key.kind(), key.id(), end));
+        if (end == 0) {
+            numbers.remove(key);
+            free.set(number);
+        }
+        version++;
+        if (!corrupt && isEnabled()) {
+            StorageFile open = open();
+            slots.get(number).encode(encoded.clear());
+            try {
+                open.write(encoded.flip(), (long) number * EndSlot.BYTES);
+            } catch (IOException e) {
+                abandonFile();
+                throw e;
+            }
+        }
+    }
+
+    private int allocate() {
+        int number = free.nextSetBit(0);
+        if (number < 0) {
+            slots.add(EndSlot.FREE);
+            return slots.size() - 1;
+        }
+        free.clear(number);
+        return number;
+    }
+
+    private StorageFile open() throws IOException {
+        if (file != null && slots.size() <= storedSlots) {
+            return file;
+        }
+        if (closed) {
+            throw new IOException(path + " is closed");
+        }
+        abandonFile();
+        if (slots.size() > storedSlots || !files.exists(path)) {
+            int count = Math.max(SLOTS_MIN, 2 * Integer.highestOneBit(slots.size()));
+            storedSlots = 0;
+            WholeFiles.replace(files, path, image(count));
+            storedSlots = count;
+        } else {
+            files.syncDirectory(Directories.parent(path)); // an earlier process may have died after renaming it
+        }
+        StorageFile opened = files.openMapped(path);
+        file = opened;
+        try {
+            // After a failed sync, the page cache holds data that the disk does not.
+            opened.write(image(storedSlots), 0);
+        } catch (IOException e) {
+            abandonFile();
+            throw e;
+        }
+        return opened;
+    }
+
+    private ByteBuffer image(int count) {
+        ByteBuffer bytes = ByteBuffer.allocate(count * EndSlot.BYTES);
+        EndSlot.header(count).encode(bytes);
+        for (int number = 1; number < count; number++) {
+            (number < slots.size() ? slots.get(number) : EndSlot.FREE).encode(bytes);
+        }
+        return bytes.flip();
+    }
+
+    /** Makes all changes so far durable. Concurrent callers share a sync. */
+    public void sync() throws IOException {
+        long needed;
+        synchronized (this) {
+            needed = corrupt || !isEnabled() ? 0 : version;
+        }
+        synchronized (syncing) {
+            while (syncedVersion < needed) {
+                force();
+            }
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void force() throws IOException {
+        StorageFile open;
+        long covered;
+        synchronized (this) {
+            open = open();
+            covered = version;
+        }
+        try {
+            open.force();
+            syncedVersion = covered;
+        } catch (IOException e) {
+            synchronized (this) {
+                if (open == file) { // otherwise it was closed meanwhile, and its successor is tried
+                    abandonFile();
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void abandonFile() {
+        try (StorageFile unused = file) {
+            file = null;
+        } catch (IOException e) {
+            LOG.debug("cannot close file={}", path, e);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        abandonFile();
+    }
+}
