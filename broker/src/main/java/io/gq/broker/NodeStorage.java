@@ -126,8 +126,7 @@ final class NodeStorage {
         TableMemory tableMemory = new TableMemory(heapBytes, TableMeters.cacheMisses(runtime.metrics()));
         NodeHost opened = NodeHost.start(
                 runtime.config(),
-                directory.path(),
-                directory.peer(),
+                directory,
                 new NodeHost.Environment(
                         runtime.disk(),
                         new GatedFiles(directory.files(), syncs),

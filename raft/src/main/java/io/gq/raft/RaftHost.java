@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.ExitUtils;
@@ -81,8 +83,10 @@ public final class RaftHost implements GroupHost {
         this.config = config;
         this.environment = environment;
         this.appendTimes = new AppendTimes(environment.nanoClock());
-        this.ends = SyncedEnds.read(environment.files(), node.directory(), environment.features());
+        checkPresent(node);
+        this.ends = SyncedEnds.read(environment.files(), node.directory(), node.storedLevel(), environment.features());
         this.files = new GroupFiles(node.directory(), node.self(), environment.clock(), ends);
+        ends.create();
         this.newGroups = new NewGroups(files, node.self(), node.payloadDirectory());
         this.wal = openWal(io);
         Distrust lostLog =
@@ -94,6 +98,19 @@ public final class RaftHost implements GroupHost {
         }
         wal.reclaim();
         this.groups = new OpenGroups(node, config, environment, io, files, wal, appendTimes);
+    }
+
+    /** Without its registry and its groups, the server would take groups that it has voted in for new ones. */
+    private static void checkPresent(RaftNode node) {
+        if (node.storedLevel() >= Feature.SYNC_WITNESSES.level()
+                && Stream.of(SyncedEnds.NAME, "registry", "groups")
+                        .noneMatch(name -> Files.exists(node.directory().resolve(name)))) {
+            throw new BrokerException(
+                    ErrorCode.STORAGE_ERROR,
+                    node.directory()
+                            + " is missing or empty, so this broker may have lost votes and records; start it with"
+                            + " an empty data_dir, and it copies its replicas from the other brokers");
+        }
     }
 
     /** The controller has no group to share syncs with, and groups with replicated durability wait for none. */

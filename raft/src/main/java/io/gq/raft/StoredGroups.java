@@ -1,6 +1,5 @@
 package io.gq.raft;
 
-import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
@@ -25,10 +24,12 @@ public final class StoredGroups {
 
     private final Path directory;
     private final int entryBytesMax;
+    private final int storedLevel;
     private @Nullable SyncedEnds ends;
 
-    /** @param directory of the server, as {@link RaftNode} names it */
-    public StoredGroups(Path directory, RaftConfig config) {
+    /** The directory and its level are those of {@link RaftNode}. */
+    public StoredGroups(Path directory, int storedLevel, RaftConfig config) {
+        this.storedLevel = storedLevel;
         this.directory = directory;
         this.entryBytesMax = config.storedEntryBytesMax();
     }
@@ -85,7 +86,7 @@ public final class StoredGroups {
 
     private SyncedEnds ends(StorageFiles files) throws IOException {
         if (ends == null) {
-            ends = SyncedEnds.read(files, directory, () -> Feature.LEVEL_FIRST);
+            ends = SyncedEnds.read(files, directory, storedLevel, () -> storedLevel);
         }
         return ends;
     }

@@ -1,13 +1,16 @@
 package io.gq.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.BrokerException;
+import io.gq.core.Feature;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,8 +74,32 @@ final class DamagedFilesTest {
         damageEachFile();
     }
 
+    @Test
+    void shouldDistrustTheReplicaIfTheRecordOfTheEndsIsLostTogetherWithTheLog() throws IOException {
+        appendAndVote(TestCluster.patientConfig());
+        copy(raft, saved);
+        restore();
+        Directories.delete(raft.resolve("wal"));
+        Files.delete(raft.resolve(SyncedEnds.NAME));
+
+        assertThat(verifies()).isFalse();
+        assertThat(open()).isEmpty();
+    }
+
+    @Test
+    void shouldNotStartWithoutTheDirectoryOfTheServer() throws IOException {
+        appendAndVote(TestCluster.patientConfig());
+        replica.host.stop();
+        Directories.delete(raft);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(replica.host::start).hasMessageContaining("start it with an empty data_dir");
+        }
+    }
+
     private void appendAndVote(RaftConfig config) throws IOException {
         replica = new LoneReplica(directory.resolve("cluster"), config);
+        replica.host.storedLevel = Feature.LEVEL_KNOWN;
         raft = replica.host.home.resolve("raft");
         saved = directory.resolve("saved");
         FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);
@@ -115,7 +142,7 @@ final class DamagedFilesTest {
     }
 
     private boolean verifies() throws IOException {
-        StoredGroups groups = new StoredGroups(raft, RaftConfig.partitions());
+        StoredGroups groups = new StoredGroups(raft, Feature.LEVEL_KNOWN, RaftConfig.partitions());
         try {
             groups.walRecords(files);
             groups.state(replica.group);

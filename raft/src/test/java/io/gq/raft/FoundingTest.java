@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.core.BrokerException;
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.raft.disk.ConfigurationFile;
@@ -96,7 +97,7 @@ final class FoundingTest {
     void shouldRecoverTheGroupFromTheWriteAheadLogAlone() throws IOException {
         foundAndWrite();
         crash(second);
-        assertThat(new StoredGroups(second.home.resolve("raft"), RaftConfig.partitions()).all())
+        assertThat(new StoredGroups(second.home.resolve("raft"), Feature.LEVEL_KNOWN, RaftConfig.partitions()).all())
                 .isEmpty();
         Directories.delete(second.groupDirectory(group));
 
@@ -160,7 +161,7 @@ final class FoundingTest {
             assertThat(snapshot.position().index()).isOne();
         }
         crash(first);
-        assertThat(new StoredGroups(first.home.resolve("raft"), RaftConfig.partitions())
+        assertThat(new StoredGroups(first.home.resolve("raft"), Feature.LEVEL_KNOWN, RaftConfig.partitions())
                         .unregistered(new NioStorageFiles()))
                 .containsExactly(group);
     }
@@ -292,7 +293,9 @@ final class FoundingTest {
         second.start();
 
         assertThat(second.raft.presence(group)).isEqualTo(Presence.DISTRUSTED);
-        assertThat(new StoredGroups(raft, RaftConfig.partitions()).log(group).endIndex())
+        assertThat(new StoredGroups(raft, Feature.LEVEL_KNOWN, RaftConfig.partitions())
+                        .log(group)
+                        .endIndex())
                 .isEqualTo(2);
     }
 

@@ -3,6 +3,7 @@ package io.gq.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.record.BatchLimit;
@@ -61,6 +62,7 @@ final class RaftConfigTest {
                         new PeerId(new NodeId(1), TestCluster.incarnation(1)),
                         Path.of("x"),
                         Path.of("y"),
+                        Feature.LEVEL_FIRST,
                         "localhost",
                         70_000,
                         Optional.empty()))

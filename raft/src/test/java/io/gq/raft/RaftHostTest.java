@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
@@ -213,6 +214,7 @@ final class RaftHostTest {
                     new PeerId(new NodeId(9), TestCluster.incarnation(9)),
                     directory.resolve("twin"),
                     directory.resolve("twin-machines"),
+                    Feature.LEVEL_FIRST,
                     "127.0.0.1",
                     port,
                     Optional.empty());

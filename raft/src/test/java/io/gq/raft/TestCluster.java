@@ -257,6 +257,8 @@ public final class TestCluster implements AutoCloseable {
         public volatile StorageFiles files = new NioStorageFiles();
         public volatile int featureLevel = Feature.LEVEL_KNOWN;
 
+        int storedLevel = Feature.LEVEL_FIRST;
+
         Host(int id, String incarnation) {
             this.id = id;
             this.self = new PeerId(new NodeId(id), incarnation);
@@ -270,6 +272,7 @@ public final class TestCluster implements AutoCloseable {
                             self,
                             home.resolve("raft"),
                             home.resolve("machines"),
+                            storedLevel,
                             "127.0.0.1",
                             0,
                             tls.apply(id)),

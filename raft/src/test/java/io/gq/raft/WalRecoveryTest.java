@@ -3,6 +3,7 @@ package io.gq.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.core.Feature;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.raft.disk.Directories;
@@ -53,7 +54,7 @@ final class WalRecoveryTest {
     }
 
     private int verifyWal() throws IOException, DamagedReplicaException {
-        return new StoredGroups(raft, RaftConfig.partitions()).walRecords(new NioStorageFiles());
+        return new StoredGroups(raft, Feature.LEVEL_KNOWN, RaftConfig.partitions()).walRecords(new NioStorageFiles());
     }
 
     @Test

@@ -48,9 +48,17 @@ public final class StoppedDirectory implements Closeable {
      * @throws BrokerException STORAGE_ERROR where what the directory says of itself is damaged or missing
      */
     public Optional<String> clusterId() {
+        return meta().clusterId();
+    }
+
+    /** @throws BrokerException as {@link #clusterId} */
+    public int featureLevel() {
+        return meta().featureLevel();
+    }
+
+    private MetaFile meta() {
         try {
-            return MetaFile.read(new NioStorageFiles(), path.resolve(MetaFile.NAME))
-                    .clusterId();
+            return MetaFile.read(new NioStorageFiles(), path.resolve(MetaFile.NAME));
         } catch (IOException e) {
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "file: " + path.resolve(MetaFile.NAME) + ": " + e, e);
         }

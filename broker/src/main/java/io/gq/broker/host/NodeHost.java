@@ -4,6 +4,7 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.RaftSettings;
 import io.gq.broker.config.StorageConfig;
+import io.gq.broker.data.DataDirectory;
 import io.gq.broker.data.NodeDisk;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.PeerTable;
@@ -15,7 +16,6 @@ import io.gq.controller.topic.TopicConfig.Durability;
 import io.gq.core.ByteSize;
 import io.gq.core.Features;
 import io.gq.core.GroupId;
-import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.store.StateStore;
 import io.gq.core.time.Scheduler;
@@ -138,8 +138,7 @@ public final class NodeHost implements AutoCloseable {
      */
     public static NodeHost start(
             BrokerConfig config,
-            Path dataDir,
-            PeerId self,
+            DataDirectory data,
             Environment env,
             PeerTable peers,
             Supplier<PeerSnapshots> snapshots,
@@ -149,6 +148,7 @@ public final class NodeHost implements AutoCloseable {
             GroupListener partitionEvents,
             Function<GroupId, ReplicaListener> replicaEvents)
             throws IOException {
+        Path dataDir = data.path();
         AddressBook book = new AddressBook();
         peers.onAddress(a -> raftKind(
                 a.listener(),
@@ -180,8 +180,7 @@ public final class NodeHost implements AutoCloseable {
         try {
             GroupHost controllerRaft = raft(
                     RaftHostKind.CONTROLLER,
-                    self,
-                    dataDir,
+                    data,
                     "controller/raft",
                     env,
                     config.listener(Listener.CONTROLLER),
@@ -191,7 +190,7 @@ public final class NodeHost implements AutoCloseable {
             RaftEnvironment partitions = raftEnvironment(images, book, snapshots, partitionEvents, env);
             Map<Durability, GroupHost> partitionRafts = new EnumMap<>(Durability.class);
             for (Durability durability : Durability.values()) {
-                GroupHost raft = partitionRaft(durability, self, dataDir, config, env, partitions);
+                GroupHost raft = partitionRaft(durability, data, config, env, partitions);
                 started.add(raft);
                 partitionRafts.put(durability, raft);
             }
@@ -212,8 +211,7 @@ public final class NodeHost implements AutoCloseable {
 
     private static GroupHost partitionRaft(
             Durability durability,
-            PeerId self,
-            Path dataDir,
+            DataDirectory data,
             BrokerConfig config,
             Environment env,
             RaftEnvironment environment)
@@ -223,8 +221,7 @@ public final class NodeHost implements AutoCloseable {
             case FSYNC ->
                 raft(
                         RaftHostKind.PARTITIONS,
-                        self,
-                        dataDir,
+                        data,
                         "raft",
                         env,
                         config.listener(Listener.RAFT),
@@ -233,8 +230,7 @@ public final class NodeHost implements AutoCloseable {
             case REPLICATED ->
                 raft(
                         RaftHostKind.REPLICATED,
-                        self,
-                        dataDir,
+                        data,
                         REPLICATED,
                         env,
                         config.listener(Listener.RAFT_REPLICATED),
@@ -373,8 +369,7 @@ public final class NodeHost implements AutoCloseable {
 
     private static GroupHost raft(
             RaftHostKind kind,
-            PeerId self,
-            Path dataDir,
+            DataDirectory data,
             String directory,
             Environment env,
             Listener listener,
@@ -386,9 +381,10 @@ public final class NodeHost implements AutoCloseable {
                 .start(
                         new RaftNode(
                                 kind,
-                                self,
-                                dataDir.resolve(directory),
-                                dataDir.resolve(PARTITIONS),
+                                data.peer(),
+                                data.path().resolve(directory),
+                                data.path().resolve(PARTITIONS),
+                                data.featureLevel(),
                                 listener.bind().host(),
                                 listener.bind().port(),
                                 certificates

@@ -5,6 +5,7 @@ import io.gq.broker.host.ControllerHost;
 import io.gq.controller.ControllerStateMachine;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.BrokerException;
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.TopicPartition;
 import io.gq.core.io.StorageFiles;
@@ -36,6 +37,7 @@ public final class DataDirVerification {
     private final StoppedDirectory directory;
     private final StorageFiles files;
     private final Consumer<Finding> report;
+    private int level = Feature.LEVEL_FIRST;
     private int findings;
     private int damaged;
     private int setAside;
@@ -78,6 +80,7 @@ public final class DataDirVerification {
         Path file = directory.path().resolve("gq.meta");
         try {
             Optional<String> clusterId = directory.clusterId();
+            level = directory.featureLevel();
             found("meta", file, clusterId.map(id -> "cluster " + id).orElse("not in a cluster yet"), List.of());
             return clusterId;
         } catch (BrokerException e) {
@@ -104,16 +107,17 @@ public final class DataDirVerification {
     /** @return what the controller's replica here knows of the cluster, which gives groups their names */
     private ClusterImage controller(String clusterId) {
         GroupId group = ControllerHost.groupOf(clusterId);
-        StoredGroups groups = new StoredGroups(directory.path().resolve("controller/raft"), RaftConfig.controller());
+        StoredGroups groups =
+                new StoredGroups(directory.path().resolve("controller/raft"), level, RaftConfig.controller());
         Path machine = directory.path().resolve("controller/machine");
         ControllerStateMachine controller = new ControllerStateMachine(group, machine, files, published -> {});
         try {
             setAside += groups.setAside();
+            writeAheadLog(groups, directory.path().resolve("controller/raft"));
             if (!groups.all().contains(group)) {
                 found("controller", group, "no replica here", List.of());
                 return ClusterImage.EMPTY;
             }
-            writeAheadLog(groups, directory.path().resolve("controller/raft"));
             groups.state(group);
             LogTail tail = groups.log(group);
             groups.checkEnd(files, group, tail, controller.open(tail));
@@ -130,7 +134,7 @@ public final class DataDirVerification {
     }
 
     private void partitions(String server, ClusterImage image, @Nullable StateStore tables) {
-        StoredGroups groups = new StoredGroups(directory.path().resolve(server), RaftConfig.partitions());
+        StoredGroups groups = new StoredGroups(directory.path().resolve(server), level, RaftConfig.partitions());
         setAside += groups.setAside();
         List<GroupId> all;
         try {

@@ -104,6 +104,7 @@ final class RaftTrio implements MemberChanges, AutoCloseable {
                         peer(node),
                         home(node).resolve("raft"),
                         home(node).resolve("machines"),
+                        Feature.LEVEL_FIRST,
                         "127.0.0.1",
                         0,
                         Optional.empty()),

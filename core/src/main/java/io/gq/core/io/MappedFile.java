@@ -40,7 +40,8 @@ final class MappedFile implements StorageFile {
     public void write(ByteBuffer src, long position) throws IOException {
         try {
             memory.slice(Math.toIntExact(position), src.remaining()).put(src);
-        } catch (InternalError e) { // how the JVM reports a page that the file system cannot provide
+        } catch (InternalError
+                | IndexOutOfBoundsException e) { // the former is a page that the file system cannot provide
             throw new IOException(path + ": write at " + position + ": " + e, e);
         }
     }

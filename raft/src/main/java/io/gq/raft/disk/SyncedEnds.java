@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * consists of {@link EndSlot}s and is mapped into memory. A change therefore costs no system call and survives the process immediately. It
  * survives the machine after {@link #sync}.
  *
- * <p>An older version would leave the ends stale, so they stay in memory until the cluster has {@link Feature#SYNC_WITNESSES}.
+ * <p>An older version would leave the ends stale, so they stay in memory until the cluster has {@link Feature#SYNC_WITNESSES}. The file
+ * is created before that, so a data directory of that level that lacks it has lost it.
  *
  * <p>Thread-safe. Lock order: {@code syncing}, then the monitor, which is held during I/O only to create or enlarge the file.
  */
@@ -43,7 +44,7 @@ public final class SyncedEnds implements AutoCloseable {
     private final StorageFiles files;
     private final Path path;
     private final Features features;
-    private final boolean existed;
+    private volatile boolean inUse;
 
     /** By slot number; the first one stands for the header. */
     private final List<EndSlot> slots = new ArrayList<>(List.of(EndSlot.FREE));
@@ -72,23 +73,23 @@ public final class SyncedEnds implements AutoCloseable {
         this.files = files;
         this.path = path;
         this.features = features;
-        this.existed = files.exists(path);
     }
 
     /**
      * Reads the file if it exists, and changes nothing.
      *
      * @param directory of the Raft server
+     * @param storedLevel the feature level of the data directory
      */
-    public static SyncedEnds read(StorageFiles files, Path directory, Features features) throws IOException {
+    public static SyncedEnds read(StorageFiles files, Path directory, int storedLevel, Features features)
+            throws IOException {
         SyncedEnds ends = new SyncedEnds(files, directory.resolve(NAME), features);
-        if (ends.existed) {
-            ends.load(WholeFiles.read(files, ends.path));
-        }
+        ByteBuffer bytes = files.exists(ends.path) ? WholeFiles.read(files, ends.path) : ByteBuffer.allocate(0);
+        ends.load(bytes, storedLevel >= Feature.SYNC_WITNESSES.level());
         return ends;
     }
 
-    private synchronized void load(ByteBuffer bytes) {
+    private synchronized void load(ByteBuffer bytes, boolean required) {
         int count = bytes.limit() / EndSlot.BYTES;
         corrupt = count == 0 || !EndSlot.decode(bytes, 0).equals(Optional.of(EndSlot.header(count)));
         for (int number = 1; number < count; number++) {
@@ -102,17 +103,28 @@ public final class SyncedEnds implements AutoCloseable {
             }
         }
         storedSlots = corrupt ? 0 : count;
+        inUse = required || !numbers.isEmpty();
+        corrupt &= inUse;
+    }
+
+    /** Creates the file without any ends, unless it exists or its absence is evidence. */
+    public synchronized void create() throws IOException {
+        if (storedSlots == 0 && !corrupt) {
+            WholeFiles.replace(files, path, image(List.of(), SLOTS_MIN));
+            storedSlots = SLOTS_MIN;
+        }
     }
 
     /** Whether the ends are stored. Once true, it stays true. */
     public boolean isEnabled() {
-        return existed || features.has(Feature.SYNC_WITNESSES);
+        return inUse || features.has(Feature.SYNC_WITNESSES);
     }
 
     /** @throws DamagedReplicaException if the file is corrupt, so that any log may have lost its end unnoticed */
     public synchronized void checkIntact() throws DamagedReplicaException {
         if (corrupt) {
-            throw new DamagedReplicaException(path + " is corrupt, so the ends of the logs cannot be checked");
+            throw new DamagedReplicaException(
+                    path + " is corrupt or missing, so the ends of the logs cannot be checked");
         }
     }
 
@@ -190,12 +202,17 @@ public final class SyncedEnds implements AutoCloseable {
         if (!corrupt && isEnabled()) {
             StorageFile open = open();
             slots.get(number).encode(encoded.clear());
-            try {
-                open.write(encoded.flip(), (long) number * EndSlot.BYTES);
-            } catch (IOException e) {
-                abandonFile();
-                throw e;
-            }
+            write(open, encoded.flip(), number);
+        }
+    }
+
+    private void write(StorageFile open, ByteBuffer bytes, int firstSlot) throws IOException {
+        try {
+            open.write(bytes, (long) firstSlot * EndSlot.BYTES);
+        } catch (IOException e) {
+            storedSlots = 0;
+            abandonFile();
+            throw e;
         }
     }
 
@@ -220,24 +237,19 @@ public final class SyncedEnds implements AutoCloseable {
         if (slots.size() > storedSlots || !files.exists(path)) {
             int count = Math.max(SLOTS_MIN, 2 * Integer.highestOneBit(slots.size()));
             storedSlots = 0;
-            WholeFiles.replace(files, path, image(count));
+            WholeFiles.replace(files, path, image(slots, count));
             storedSlots = count;
         } else {
             files.syncDirectory(Directories.parent(path)); // an earlier process may have died after renaming it
         }
         StorageFile opened = files.openMapped(path);
         file = opened;
-        try {
-            // After a failed sync, the page cache holds data that the disk does not.
-            opened.write(image(storedSlots), 0);
-        } catch (IOException e) {
-            abandonFile();
-            throw e;
-        }
+        // After a failed sync, the page cache holds data that the disk does not.
+        write(opened, image(slots, storedSlots), 0);
         return opened;
     }
 
-    private ByteBuffer image(int count) {
+    private static ByteBuffer image(List<EndSlot> slots, int count) {
         ByteBuffer bytes = ByteBuffer.allocate(count * EndSlot.BYTES);
         EndSlot.header(count).encode(bytes);
         for (int number = 1; number < count; number++) {

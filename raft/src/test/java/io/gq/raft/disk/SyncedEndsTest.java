@@ -30,7 +30,7 @@ final class SyncedEndsTest {
     private int level = Feature.SYNC_WITNESSES.level();
 
     private SyncedEnds read(StorageFiles files, Path directory) throws IOException {
-        return SyncedEnds.read(files, directory, () -> level);
+        return SyncedEnds.read(files, directory, Feature.LEVEL_FIRST, () -> level);
     }
 
     private static GroupId group(int number) {

@@ -252,7 +252,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
                 group -> directory,
                 group -> directory,
                 new RegistryFiles(disk),
-                SyncedEnds.read(disk, directory, () -> featureLevel),
+                SyncedEnds.read(disk, directory, Feature.LEVEL_FIRST, () -> featureLevel),
                 () -> featureLevel,
                 1 << 20,
                 () -> 0,

@@ -127,7 +127,7 @@ final class LogWriterTest implements LogWriter.Listener {
                 group -> GROUP,
                 group -> GROUP,
                 new RegistryFiles(disk),
-                SyncedEnds.read(disk, Path.of("/"), () -> featureLevel),
+                SyncedEnds.read(disk, Path.of("/"), Feature.LEVEL_FIRST, () -> featureLevel),
                 () -> featureLevel,
                 1 << 20,
                 () -> 0,

@@ -61,7 +61,7 @@ final class WalDamageTest {
     }
 
     private SyncedEnds ends() throws IOException {
-        return SyncedEnds.read(disk, ROOT, () -> level);
+        return SyncedEnds.read(disk, ROOT, Feature.LEVEL_FIRST, () -> level);
     }
 
     /** Returns the size of the block. */

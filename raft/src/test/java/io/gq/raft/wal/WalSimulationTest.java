@@ -58,7 +58,7 @@ final class WalSimulationTest {
                     SimulatedGroupLog::directory,
                     SimulatedGroupLog::payloadDirectory,
                     new RegistryFiles(disk),
-                    SyncedEnds.read(disk, Path.of("/"), () -> featureLevel),
+                    SyncedEnds.read(disk, Path.of("/"), Feature.LEVEL_FIRST, () -> featureLevel),
                     () -> featureLevel,
                     6_000,
                     () -> nanos,
@@ -90,7 +90,7 @@ final class WalSimulationTest {
             disk.crash();
 
             assertThat(disk.list(WAL)).isEmpty();
-            SyncedEnds ends = SyncedEnds.read(disk, Path.of("/"), () -> featureLevel);
+            SyncedEnds ends = SyncedEnds.read(disk, Path.of("/"), Feature.LEVEL_FIRST, () -> featureLevel);
             for (SimulatedGroupLog group : groups) {
                 group.assertRecovered();
                 group.assertEndIsRecorded(ends);

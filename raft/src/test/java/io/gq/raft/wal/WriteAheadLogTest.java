@@ -44,7 +44,7 @@ final class WriteAheadLogTest {
                 group -> Path.of("/groups"),
                 group -> Path.of("/payloads"),
                 new RegistryFiles(disk),
-                SyncedEnds.read(disk, Path.of("/"), () -> featureLevel),
+                SyncedEnds.read(disk, Path.of("/"), Feature.LEVEL_FIRST, () -> featureLevel),
                 () -> featureLevel,
                 fileBytes,
                 () -> nanos += clockStepNanos,
