@@ -1,28 +1,40 @@
 package io.gq.chaos;
 
+import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.DataFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The disk of one broker rots, or is lost, while the broker is down. Never begun before every broker is whole, and healed when this
- * one is whole again: one disk of three at a time, which is what has to be survived.
+ * The disk of one broker is damaged or lost while a second broker lags. The third broker, which then has the only intact copy of the
+ * latest records, is paused for long enough that the other two could elect a leader without it. The fault starts and ends with a healthy
+ * cluster, because only one damaged disk at a time has to be survived.
  */
 final class DamageFault implements Fault {
 
     private static final Duration WHOLE_BEFORE = Duration.ofSeconds(20);
     private static final Duration WHOLE_AFTER = Duration.ofSeconds(60);
+    private static final Duration LAG = Duration.ofSeconds(3);
+
+    /** For the damaged broker to open its replicas, and for Raft's election timeout. */
+    private static final Duration ELECTIONS = Duration.ofSeconds(10);
+
+    private static final byte WAL_FILLER = (byte) 0xa5;
     private static final int BLOCK = 4096;
     private static final String SET_ASIDE = "/damaged/"; // replicas given up earlier, of no use to anybody
 
     static final Predicate<String> SEGMENT = name -> name.matches("\\d{20}\\.\\d+\\.log");
     static final Predicate<String> RAFT_LOG = name -> name.matches("log_(inprogress_)?\\d+(-\\d+)?");
+    static final Predicate<String> WAL = name -> name.endsWith(".wal");
     static final Predicate<String> RAFT_META = name -> name.matches("raft-meta(\\.conf)?");
 
     /** What is done to a data directory; returns what it was. */
@@ -38,7 +50,8 @@ final class DamageFault implements Fault {
     private final Testbed testbed;
     private final Victims victims;
     private final Damage damage;
-    private List<Integer> down = List.of();
+    private List<Integer> taken = List.of();
+    private final List<BrokerProcess> paused = new ArrayList<>();
     private boolean begun;
 
     DamageFault(Testbed testbed, Victims victims, Damage damage) {
@@ -66,6 +79,15 @@ final class DamageFault implements Fault {
         });
     }
 
+    /** One bit near the end of one file, where damage resembles a torn write. */
+    static Damage flipEnd(Predicate<String> files) {
+        return inOne(files, (file, written, random) -> {
+            long at = written - 1 - random.nextLong(Math.min(written, 32));
+            flipBit(file, at, random.nextInt(8));
+            return "bit flipped at " + at + " of " + written;
+        });
+    }
+
     /** A tail of one file, short more often than long. */
     static Damage truncate(Predicate<String> files) {
         return inOne(files, (file, written, random) -> {
@@ -78,14 +100,23 @@ final class DamageFault implements Fault {
         });
     }
 
-    /** One block of one file. */
+    /** One block of one file, which is the last one half of the time. */
     static Damage zero(Predicate<String> files) {
         return inOne(files, (file, written, random) -> {
-            long at = (long) (random.nextDouble() * written) / BLOCK * BLOCK;
-            int length = (int) Math.min(BLOCK, written - at);
-            DataFiles.overwrite(file, at, new byte[length]);
-            return "zeros in [" + at + ", " + (at + length) + ")";
+            long anywhere = random.nextLong(written) / BLOCK * BLOCK;
+            return zeroBlock(file, random.nextBoolean() ? anywhere : Math.max(0, written - BLOCK), written);
         });
+    }
+
+    /** The last block of one file. */
+    static Damage zeroEnd(Predicate<String> files) {
+        return inOne(files, (file, written, random) -> zeroBlock(file, Math.max(0, written - BLOCK), written));
+    }
+
+    private static String zeroBlock(Path file, long at, long written) {
+        int length = (int) Math.min(BLOCK, written - at);
+        DataFiles.overwrite(file, at, new byte[length]);
+        return "zeros in [" + at + ", " + (at + length) + ") of " + written;
     }
 
     private static Damage inOne(Predicate<String> files, FileDamage damage) {
@@ -102,11 +133,12 @@ final class DamageFault implements Fault {
         };
     }
 
-    /** Up to the last byte that is not zero: files are made longer ahead of what is written to them. */
+    /** The length of the file without the space that it has allocated for later. */
     static long written(Path file) {
         byte[] bytes = DataFiles.read(file);
         int end = bytes.length;
-        while (end > 0 && bytes[end - 1] == 0) {
+        byte unused = WAL.test(file.toString()) ? WAL_FILLER : 0;
+        while (end > 0 && bytes[end - 1] == unused) {
             end--;
         }
         return end;
@@ -127,23 +159,58 @@ final class DamageFault implements Fault {
         if (!recovery.awaitWhole(WHOLE_BEFORE)) {
             throw new NotInjectedException("not every broker is whole: " + recovery.reasons());
         }
-        int victim = victims.take(random);
-        down = List.of(victim);
-        testbed.broker(victim).kill();
-        Path dataDir = testbed.broker(victim).dataDir();
+        List<Integer> order = new ArrayList<>(victims.takeAll());
+        taken = List.copyOf(order);
+        Collections.shuffle(order, new Random(random.nextLong()));
+        BrokerProcess victim = testbed.broker(order.get(0));
+        BrokerProcess lagging = testbed.broker(order.get(1));
+        BrokerProcess intact = testbed.broker(order.get(2));
+        pause(lagging);
+        Pause.of(LAG);
+        victim.kill();
+        pause(intact);
+        String what = damage(victim, random);
+        victim.start();
+        lagging.resume();
+        paused.remove(lagging);
+        awaitListening(victim);
+        Pause.of(ELECTIONS);
+        return "broker " + victim.node() + ": " + what + "; broker " + lagging.node() + " lags, and broker "
+                + intact.node() + " is paused";
+    }
+
+    private void pause(BrokerProcess broker) {
+        broker.pause();
+        paused.add(broker);
+    }
+
+    private String damage(BrokerProcess victim, RandomGenerator random) throws NotInjectedException {
         try {
-            String what = damage.to(dataDir, random);
+            String what = damage.to(victim.dataDir(), random);
             begun = true;
-            return "broker " + victim + ": " + what;
+            return what;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    private static void awaitListening(BrokerProcess broker) {
+        long end = System.nanoTime() + WHOLE_AFTER.toNanos();
+        while (broker.alive() && broker.get("/health/live").isEmpty() && System.nanoTime() < end) {
+            Pause.of(Duration.ofMillis(200));
+        }
+    }
+
     @Override
     public void heal() {
-        down.forEach(node -> testbed.broker(node).start());
-        down.forEach(victims::release);
+        paused.forEach(BrokerProcess::resume);
+        if (!begun) {
+            taken.stream()
+                    .map(testbed::broker)
+                    .filter(broker -> !broker.alive())
+                    .forEach(BrokerProcess::start);
+        }
+        taken.forEach(victims::release);
         Recovery recovery = new Recovery(testbed);
         if (begun && !recovery.awaitWhole(WHOLE_AFTER)) {
             throw new IllegalStateException(

@@ -28,6 +28,9 @@ enum FaultKind {
     META_FLIP("meta-flip", 1, 2, "two bits flipped in a Raft metadata file of a killed broker", true),
     META_TRUNCATE("meta-truncate", 1, 2, "a Raft metadata file of a killed broker cut short", true),
     META_ZERO("meta-zero", 1, 2, "a Raft metadata file of a killed broker zeroed", true),
+    WAL_FLIP("wal-flip", 1, 2, "a bit flipped in the last block of the write-ahead log of a killed broker", true),
+    WAL_TRUNCATE("wal-truncate", 1, 2, "the write-ahead log of a killed broker cut short", true),
+    WAL_ZERO("wal-zero", 1, 2, "the end of the write-ahead log of a killed broker zeroed", true),
     POWER_LOSS("power-loss", 1, 4, "the power of one machine fails: what was not synced is gone", Need.POWER),
     POWER_LOSS_ALL("power-loss-all", 1, 3, "the power of all machines fails at once", true, Need.POWER),
     KILL_ALL_UNSYNCED(

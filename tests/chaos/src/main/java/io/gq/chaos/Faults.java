@@ -58,6 +58,9 @@ final class Faults {
             case META_FLIP -> damage(DamageFault.flip(DamageFault.RAFT_META));
             case META_TRUNCATE -> damage(DamageFault.truncate(DamageFault.RAFT_META));
             case META_ZERO -> damage(DamageFault.zero(DamageFault.RAFT_META));
+            case WAL_FLIP -> damage(DamageFault.flipEnd(DamageFault.WAL));
+            case WAL_TRUNCATE -> damage(DamageFault.truncate(DamageFault.WAL));
+            case WAL_ZERO -> damage(DamageFault.zeroEnd(DamageFault.WAL));
             case POWER_LOSS -> new PowerLossFault(testbed, victims, false);
             case POWER_LOSS_ALL -> new PowerLossFault(testbed, victims, true);
             case KILL_ALL_UNSYNCED -> UnsyncedFault.killed(testbed, victims, load::acknowledged);

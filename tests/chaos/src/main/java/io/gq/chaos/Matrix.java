@@ -78,6 +78,7 @@ final class Matrix {
                         "power-loss-all",
                         "segment-flip",
                         "log-zero",
+                        "wal-truncate",
                         "meta-truncate",
                         "wipe"));
     }

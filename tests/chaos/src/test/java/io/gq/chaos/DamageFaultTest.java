@@ -74,6 +74,20 @@ class DamageFaultTest {
     }
 
     @Test
+    void shouldDamageTheLastBlockOfTheWriteAheadLogAndNotItsFiller() throws Exception {
+        byte[] bytes = Files.readAllBytes(segment);
+        Arrays.fill(bytes, WRITTEN, SIZE, (byte) 0xa5);
+        Path wal = Files.write(dir.resolve("raft/1.wal"), bytes);
+
+        DamageFault.flipEnd(DamageFault.WAL).to(dir, new Random(1));
+        assertThat(Arrays.mismatch(bytes, Files.readAllBytes(wal))).isBetween(WRITTEN - 32, WRITTEN - 1);
+
+        DamageFault.zeroEnd(DamageFault.WAL).to(dir, new Random(1));
+        Arrays.fill(bytes, WRITTEN - 4096, WRITTEN, (byte) 0);
+        assertThat(wal).hasBinaryContent(bytes);
+    }
+
+    @Test
     void shouldNotCountAsRunWhenThereIsNothingToDamage() {
         assertThatThrownBy(() -> DamageFault.flip(DamageFault.RAFT_LOG).to(dir, new Random(1)))
                 .isInstanceOf(NotInjectedException.class);
