@@ -20,7 +20,7 @@ GQ_LINES=40
 ARCHIVING_OFFSET=900
 # The last release: what a running cluster is upgraded from.
 # shellcheck disable=SC2034  # used by upgrade-test.sh
-GQ_RELEASED=2bf32aeab3e3760c5dfd559b7f681da87f19860d
+GQ_RELEASED=3e45dd69c34010b4439225c65bd16162c6811d43
 
 say() { printf '%s\n' "$*" >&2; }
 

@@ -43,7 +43,7 @@ class StoredByReleaseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     @ParameterizedTest
-    @CsvSource({"93deac0, 1", "66f4fc9, 2", "2bf32ae, 3"})
+    @CsvSource({"93deac0, 1", "66f4fc9, 2", "2bf32ae, 3", "3e45dd6, 4"})
     void shouldReadEveryRecordGoOnWithItsProducersAndFinalizeTheUpgrade(String release, int level) throws IOException {
         try (ClusterFixture cluster = ClusterFixture.named("stored-" + release)
                 // its producers have been silent for long

@@ -1,5 +1,7 @@
 package io.gq.features.released;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,12 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Lets a built release store the {@link SampleState}, and writes the archive that {@link StoredStateTest} opens. It runs only when it is
  * named; see CONTRIBUTING.md. The archive has two data directories, each with its time and with what the release's commands showed:
- * {@code killed}, whose state is in the Raft logs, and {@code checkpointed}. From level 3 on, it also has a backup.
+ * {@code killed}, whose state is in the Raft logs and the write-ahead log, and {@code checkpointed}. From level 3 on, it also has a backup.
+ * From level 4 on, the first restore point is partial, and each directory has its object store beside it.
  */
 @Timeout(900)
 class ReleaseRecorder {
 
     private static final int CHECKPOINT_ENTRIES = 100;
+    private static final List<String> TOPICS = List.of("gq-admin list-topics");
 
     private final Path release = Path.of(property("home"));
     private final int level = Integer.parseInt(property("level"));
@@ -55,12 +59,19 @@ class ReleaseRecorder {
             SampleState state = new SampleState(level, shell, client);
             state.storeLevel2();
             if (level >= 3) {
-                shell.ok("gq-admin backup --to " + archive.resolve("backup"));
+                shell.ok("gq-admin backup --to " + archive.resolve("backup") + (level < 4 ? "" : " --exclude unique"));
                 SampleKafkaState.store(shell, kafkaAddress);
                 Files.writeString(archive.resolve("token"), state.storeLevel3());
+                if (level >= 4) {
+                    Files.writeString(archive.resolve("jwt"), state.storeLevel4());
+                }
                 shell.ok("gq-admin backup --verify --to " + archive.resolve("backup"));
             }
-            recordViews(shell, archive.resolve("killed"));
+            recordViews(shell, archive.resolve("killed"), SampleState.views(level));
+            if (level >= 4) {
+                state.storeJournaled();
+            }
+            recordViews(shell, archive.resolve("killed"), TOPICS);
             broker.destroyForcibly().waitFor();
             recordData(archive.resolve("killed"));
 
@@ -70,7 +81,8 @@ class ReleaseRecorder {
                     "raft.controller_snapshot_entries=" + CHECKPOINT_ENTRIES,
                     "raft.log_entries_kept=0");
             state.addEntries(CHECKPOINT_ENTRIES + 10);
-            recordViews(shell, archive.resolve("checkpointed"));
+            recordViews(shell, archive.resolve("checkpointed"), SampleState.views(level));
+            recordViews(shell, archive.resolve("checkpointed"), TOPICS);
             broker.destroy();
             broker.waitFor();
             recordData(archive.resolve("checkpointed"));
@@ -84,7 +96,7 @@ class ReleaseRecorder {
     }
 
     private Process start(Shell shell, String... more) throws IOException {
-        List<String> settings = new ArrayList<>(SampleState.SETTINGS);
+        List<String> settings = new ArrayList<>(level < 4 ? SampleState.SETTINGS : SampleState.settings(store()));
         settings.addAll(List.of(more));
         settings.addAll(List.of(
                 "controllers=1@" + address, "listeners.grpc.bind=" + address, "log_dir=" + folder.resolve("logs")));
@@ -108,13 +120,13 @@ class ReleaseRecorder {
         return broker;
     }
 
-    private void recordViews(Shell shell, Path target) throws IOException {
+    private static void recordViews(Shell shell, Path target, List<String> views) throws IOException {
         List<String> transcript = new ArrayList<>();
-        for (String view : SampleState.views(level)) {
+        for (String view : views) {
             transcript.add("$ " + view);
             transcript.addAll(shell.ok(view + " -o json").lines().toList());
         }
-        Files.write(Files.createDirectories(target).resolve("views"), transcript);
+        Files.write(Files.createDirectories(target).resolve("views"), transcript, CREATE, APPEND);
     }
 
     private void recordData(Path target) throws IOException {
@@ -125,6 +137,9 @@ class ReleaseRecorder {
                     .forEach(file -> assertThat(file.toFile().delete()).isTrue());
         }
         DataFiles.copyTree(data(), target.resolve("broker1"));
+        if (level >= 4) {
+            DataFiles.copyTree(store(), target.resolve("store"));
+        }
     }
 
     private static void zip(Path from, Path to) throws IOException {
@@ -136,6 +151,10 @@ class ReleaseRecorder {
 
     private Path data() {
         return folder.resolve("broker1");
+    }
+
+    private Path store() {
+        return folder.resolve("store");
     }
 
     private static String property(String name) {

@@ -1,10 +1,12 @@
 package io.gq.features.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.admin.NewTopic;
+import io.gq.client.admin.TopicDescription;
 import io.gq.client.consumer.CommittedOffset;
 import io.gq.client.half.Decision;
 import io.gq.client.half.HalfMessageProducer;
@@ -17,12 +19,19 @@ import io.gq.client.queue.QueueRecord;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
+import io.gq.testing.TestProvider;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +42,14 @@ final class SampleState {
 
     static final String PASSWORD = "the password of a sample user";
     static final String FILLER = "filler";
+    static final String LONG_RESULT = "r".repeat(10_000);
+    static final String LARGE_VALUE = "v".repeat(3_000_000);
+    static final List<String> HISTORY =
+            IntStream.range(0, 24).mapToObj(i -> i + "h".repeat(8_000)).toList();
+
+    /** The value that only the write-ahead log of the killed broker holds. */
+    static final String JOURNALED = "only in the write-ahead log";
+
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** Nothing expires, and the files stay small. */
@@ -55,16 +72,31 @@ final class SampleState {
     }
 
     static List<String> topics(int level) {
+        List<String> topics = new ArrayList<>(
+                List.of("logs", "unique", "later", "mail", "mail-dead", "ordered", "work", "work-dead"));
+        if (level >= 3) {
+            topics.addAll(List.of("users", "ledger", "halves", "orders", "eu", "us", "kafka"));
+        }
+        if (level >= 4) {
+            topics.addAll(List.of("batched", "timed", "history"));
+        }
+        return topics;
+    }
+
+    /** Returns the {@link #SETTINGS} and those that level 4 needs: large batches, and an object store in this directory, which it creates. */
+    static List<String> settings(Path store) throws IOException {
         return Stream.concat(
-                        Stream.of("logs", "unique", "later", "mail", "mail-dead", "ordered", "work", "work-dead"),
-                        level < 3 ? Stream.of() : Stream.of("users", "ledger", "halves", "orders", "eu", "us", "kafka"))
+                        SETTINGS.stream(),
+                        Stream.of(
+                                "tiering.location=" + Files.createDirectories(store),
+                                "tiering.extent_bytes=32KB",
+                                "max_message_size=4MB"))
                 .toList();
     }
 
-    /** Commands that show the state without changing it. */
+    /** Commands that show the state without changing it, apart from the list of topics. */
     static List<String> views(int level) {
         List<String> views = new ArrayList<>(List.of(
-                "gq-admin list-topics",
                 "gq-admin list-groups",
                 "gq-admin describe-group billing",
                 "gq-admin list-queues",
@@ -86,6 +118,14 @@ final class SampleState {
                     "gq-admin list-acls",
                     "gq-admin list-quotas",
                     "gq-admin list-tenants"));
+        }
+        if (level >= 4) {
+            views.addAll(List.of(
+                    "gq jobs batch status rows --queue batched",
+                    "gq jobs list --queue batched --batch rows",
+                    "gq schedule list timed --named",
+                    "gq-admin describe-queue backfill",
+                    "gq-admin list-issuers"));
         }
         topics(level).forEach(topic -> views.add("gq consume " + topic + " --from-beginning --exit-at-end"));
         return views;
@@ -211,6 +251,70 @@ final class SampleState {
                 client.loads().partition(client.loads().create(NewTopic.of("loading", 1, 1), "sample"), 0)) {
             loader.append(batch.build());
             loader.flush();
+        }
+    }
+
+    /** Returns a JWT of the issuer {@code corp}, which is valid for an hour. */
+    String storeLevel4() {
+        storeBatch();
+        storeHistory();
+        shell.ok(
+                "gq-admin create-topic timed --partitions 1",
+                "gq schedule create timed fired --name paused --every 20h",
+                "gq schedule fire timed --name paused",
+                "gq schedule pause timed --name paused",
+                "gq-admin create-topic large --partitions 1 --config max_message_size=4MB --config cleanup_policy=none",
+                "gq produce large --batch-bytes 4MB <<< " + LARGE_VALUE);
+        TopicDescription loading = client.loads().create(NewTopic.of("loading", 1, 1), "sample");
+        var unused = client.loads().update(loading, Map.of(), List.of(), Map.of("note", "annotated"));
+        try (TestProvider provider = new TestProvider(InstantSource.system())) {
+            shell.ok("gq-admin set-issuer corp --audience gq --roles-claim groups --url " + provider.url()
+                    + " --keys-file " + shell.file(provider.publicKeys()));
+            return provider.token("joe", claims -> claims.put("groups", List.of("staff")));
+        }
+    }
+
+    /** Leaves a sealed batch with a completed, a pending and a delayed job, and a schedule whose last firing was skipped. */
+    private void storeBatch() {
+        shell.ok(
+                "gq jobs enqueue --queue batched --partitions 1 --batch rows <<< {\"id\": \"long\", \"payload\": \"done\"}");
+        try (QueueConsumer worker = client.queueConsumer("batched").build()) {
+            worker.acknowledge(take(worker, 1).get(0), LONG_RESULT).join();
+        }
+        shell.ok(
+                "gq jobs enqueue --queue batched --batch rows <<< {\"id\": \"open\", \"payload\": \"open\"}"
+                        + "\\n{\"id\": \"delayed\", \"payload\": \"late\", \"delay_ms\": 86400000}",
+                "gq jobs batch seal rows --queue batched --type report",
+                "gq schedule create batched sync --name sync --job-type sync --every 30d --skip-if-open",
+                "gq schedule fire batched --name sync",
+                "gq schedule fire batched --name sync");
+    }
+
+    /** Leaves a tiered topic with evicted records, and a backfill queue that has settled the first of them and ends before the last. */
+    private void storeHistory() {
+        shell.ok("gq-admin create-topic history --partitions 1 --config tiered=true --config segment_bytes=64KB"
+                + " --config local_retention_bytes=1 --config compression_type=none");
+        try (Producer producer = client.producer().build()) {
+            for (int i = 0; i < HISTORY.size(); i++) {
+                producer.sendAndWait(
+                        ProducerRecord.ofText("history", HISTORY.get(i)).at(1_000L * (i + 1)));
+            }
+        }
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(shell.ok("gq-admin describe-topic history -o json"))
+                        .containsPattern("\"local_start_offset\":[1-9]"));
+        shell.ok("gq-admin create-queue backfill --topic history --to-time " + Instant.ofEpochSecond(4));
+        try (QueueConsumer worker = client.queueConsumer("backfill").prefetch(0).build()) {
+            worker.acknowledge(take(worker, 1).get(0)).join();
+        }
+    }
+
+    /** Creates a topic with a record. If the broker is killed soon afterwards, only its write-ahead log has them. */
+    void storeJournaled() {
+        client.admin().createTopic(new NewTopic("journaled", 1, 1, Map.of("compression_type", "none")));
+        try (Producer producer = client.producer().build()) {
+            producer.sendAndWait(ProducerRecord.ofText("journaled", JOURNALED));
         }
     }
 

@@ -1,9 +1,12 @@
 package io.gq.features.released;
 
 import static io.gq.features.released.SampleState.FILLER;
+import static io.gq.features.released.SampleState.HISTORY;
 import static io.gq.features.released.SampleState.PASSWORD;
 import static io.gq.features.released.SampleState.PATIENCE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,11 +53,19 @@ class StoredStateTest {
     Path folder;
 
     @ParameterizedTest(name = "{0}, {2}")
-    @CsvSource({"66f4fc9, 2, killed", "66f4fc9, 2, checkpointed", "2bf32ae, 3, killed", "2bf32ae, 3, checkpointed"})
+    @CsvSource({
+        "66f4fc9, 2, killed",
+        "66f4fc9, 2, checkpointed",
+        "2bf32ae, 3, killed",
+        "2bf32ae, 3, checkpointed",
+        "3e45dd6, 4, killed",
+        "3e45dd6, 4, checkpointed"
+    })
     void shouldOpenAndUpgradeADataDirectory(String commit, int level, String variant) throws Exception {
         Path home = unpack(commit).resolve(variant);
+        List<String> settings = level < 4 ? SampleState.SETTINGS : SampleState.settings(home.resolve("store"));
         Instant stopped;
-        try (BrokerInThePast broker = new BrokerInThePast(home, timeOf(home), SampleState.SETTINGS)) {
+        try (BrokerInThePast broker = new BrokerInThePast(home, timeOf(home), settings)) {
             Shell shell = shell(broker, level);
             assertShowsRecordedViews(shell, home);
             assertThat(shell.ok("gq-admin finalize-upgrade --dry-run -o json")).contains("\"feature_level\":" + level);
@@ -61,18 +73,27 @@ class StoredStateTest {
                     .contains("\"feature_level\":" + Feature.LEVEL_KNOWN);
             stopped = broker.now();
         }
-        try (BrokerInThePast broker = new BrokerInThePast(home, stopped, SampleState.SETTINGS);
+        try (BrokerInThePast broker = new BrokerInThePast(home, stopped, settings);
                 GqClient client = SampleState.connect(broker.bootstrap(), level)) {
             Shell shell = shell(broker, level);
             assertShowsRecordedViews(shell, home);
             assertRecognizesDuplicates(shell);
             assertThat(deliver(client, "mail", 0)).as("leased or in backoff").isEmpty();
+            if (level >= 4) {
+                assertThat(values(shell, "journaled")).containsExactly(SampleState.JOURNALED);
+                assertThat(client.admin().describeTopic("loading").topic().annotations())
+                        .containsEntry("note", "annotated");
+                assertContinuesLevel4(client, shell);
+            }
             if (level >= 3) {
                 assertThat(values(shell, "ledger")).containsExactly("committed");
                 assertContinuesLoading(client, shell);
                 assertContinuesLevel3(broker, shell);
             }
             assertContinuesLevel2(broker, client, shell);
+            if (level >= 4) {
+                assertCompletesTheBatch(client, shell);
+            }
             if (level >= 3) {
                 awaitValues(shell, "ledger", "committed", "behind");
                 assertContinuesAndPrunesTheBackup(shell);
@@ -81,15 +102,30 @@ class StoredStateTest {
     }
 
     @Test
-    void shouldVerifyAndRestoreABackup() throws Exception {
-        Path archive = unpack("2bf32ae");
+    void shouldHaveARecordThatOnlyTheWriteAheadLogHolds() throws IOException {
+        Path data = unpack("3e45dd6").resolve("killed/broker1");
+
+        try (Stream<Path> files = Files.walk(data)) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .filteredOn(file -> contentOf(file.toFile(), ISO_8859_1).contains(SampleState.JOURNALED))
+                    .isNotEmpty()
+                    .allMatch(file -> file.startsWith(data.resolve("raft/wal")));
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"2bf32ae, 3", "3e45dd6, 4"})
+    void shouldVerifyAndRestoreABackup(String commit, int level) throws Exception {
+        Path archive = unpack(commit);
         String backup = archive.resolve("backup").toString();
         try (BrokerInThePast broker = new BrokerInThePast(
-                        folder.resolve("empty"), timeOf(archive.resolve("killed")), SampleState.SETTINGS);
-                GqClient client = SampleState.connect(broker.bootstrap(), 3)) {
+                        folder.resolve("empty"),
+                        timeOf(archive.resolve("killed")),
+                        SampleState.settings(folder.resolve("store")));
+                GqClient client = SampleState.connect(broker.bootstrap(), level)) {
             Shell anonymous = Shell.ofThisVersion(folder, broker.bootstrap());
             anonymous.ok("gq-admin create-user admin --superuser --password-file " + anonymous.file(PASSWORD));
-            Shell shell = shell(broker, 3);
+            Shell shell = shell(broker, level);
 
             offline(shell, "verify-backup --all --from " + backup);
             shell.ok("gq-admin restore --from " + backup);
@@ -99,8 +135,16 @@ class StoredStateTest {
             assertThat(shell.ok("gq-admin describe-group billing -o json")).contains("\"logs\"", "\"ledger\"");
             assertThat(shell.ok("gq-admin list-acls", "gq-admin list-tenants")).contains("acme");
             assertRecognizesDuplicates(shell);
+            if (level >= 4) {
+                assertThat(offline(shell, "list-backups -o json --from " + backup))
+                        .containsOnlyOnce("\"unique\"");
+                assertContinuesLevel4(client, shell);
+            }
             assertContinuesLevel3(broker, shell);
             assertContinuesLevel2(broker, client, shell);
+            if (level >= 4) {
+                assertCompletesTheBatch(client, shell);
+            }
         }
     }
 
@@ -188,6 +232,27 @@ class StoredStateTest {
                 assertThat(ann.security().status().principal()).isEqualTo("user:ann");
             }
         }
+    }
+
+    private void assertContinuesLevel4(GqClient client, Shell shell) {
+        assertThat(values(shell, "history")).isEqualTo(HISTORY);
+        assertThat(deliver(client, "backfill", 2)).containsExactlyInAnyOrderElementsOf(HISTORY.subList(1, 3));
+        assertThat(values(shell, "large").equals(List.of(SampleState.LARGE_VALUE)))
+                .as("the large record is intact")
+                .isTrue();
+        assertThat(shell.ok("gq jobs status long --queue batched -o json")).contains(SampleState.LONG_RESULT);
+        shell.ok("gq schedule fire batched --name sync");
+        assertThat(deliver(client, "batched", 2)).containsExactlyInAnyOrder("open", "sync");
+        assertThat(shell.ok("gq-admin check-token --file " + folder.resolve("archive/jwt")))
+                .contains("joe", "staff");
+    }
+
+    /** Runs a day later, when the batch's delayed job is due, as the schedule would have been if it were not paused. */
+    private static void assertCompletesTheBatch(GqClient client, Shell shell) {
+        assertThat(deliver(client, "batched", 2)).hasSize(2).startsWith("late");
+        assertThat(shell.ok("gq jobs batch status rows --queue batched -o json"))
+                .contains("\"completed\":3", "\"open\":0");
+        assertThat(values(shell, "timed")).containsExactly("fired");
     }
 
     private static void assertContinuesLoading(GqClient client, Shell shell) {
