@@ -1943,6 +1943,7 @@ components:
         cron: {type: string}
         zone: {type: string, description: The default is UTC.}
         every: {type: string}
+        start: {type: string, description: "No firing is earlier, and intervals are counted from it. A time with its zone, such as 2026-01-31T12:00:00Z."}
         job_id: {type: string}
         job_type: {type: string}
         key: {type: string}
