@@ -169,6 +169,7 @@ final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
                 .setBatch(ByteString.copyFrom(schedule.batch().duplicate()))
                 .setSkipIfOpen(schedule.skipIfOpen())
                 .setPaused(schedule.paused())
+                .setStartMs(schedule.startMs())
                 .build();
     }
 

@@ -29,6 +29,7 @@ import io.gq.core.security.Acl;
 import io.gq.core.security.AclFilter;
 import io.gq.core.security.UserDescription;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,6 +96,11 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
 
     private CompletableFuture<?> run(Runnable blocking) {
         return CompletableFuture.runAsync(blocking, threads);
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.now();
     }
 
     @Override
@@ -174,6 +180,18 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
                 .stored(topic)
                 .map(stored -> ScheduleEntry.existing(topic, stored))
                 .toList());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mayHaveUnnamedSchedules(String topic) {
+        return call(() -> {
+            Schedules.Page page = schedules.list(topic, "", Schedules.PAGE_MAX);
+            return !page.cursor().isEmpty()
+                    || page.records().stream()
+                            .anyMatch(record -> record.name().isEmpty()
+                                    && !(record.cron().isEmpty()
+                                            && record.every().isZero()));
+        });
     }
 
     @Override

@@ -187,7 +187,8 @@ public final class Schedules {
                         one.getPartition(),
                         ByteBuffer.wrap(one.getBatch().toByteArray()),
                         one.getSkipIfOpen(),
-                        one.getPaused()))
+                        one.getPaused(),
+                        one.getStartMs()))
                 .toList();
         return new Pages.Page<>(
                 page, page.isEmpty() ? null : page.get(page.size() - 1).name() + '\0');

@@ -11,14 +11,18 @@ import io.gq.core.definitions.ScheduleEntry;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.ScheduleService.Control;
+import io.gq.core.service.ScheduleService.Position;
 import io.gq.core.service.TopicSpec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads and changes named schedules on the leader that stores them, for {@link ServiceAccess}. */
 final class ScheduleDefinitions {
+
+    private static final int RECORDS_SEARCHED = 1_000;
 
     private record Named(String topic, String name) {}
 
@@ -26,7 +30,10 @@ final class ScheduleDefinitions {
 
     private record Pause(String topic, String name, boolean paused) {}
 
+    private record Unnamed(List<Integer> partitions, boolean possible) {}
+
     private final Cluster cluster;
+    private final Call<String, Unnamed> unnamed;
     private final Call<Named, List<ScheduleEntry>> list;
     private final Call<Put, ScheduleService.Saved> put;
     private final Call<Pause, Void> pause;
@@ -35,6 +42,8 @@ final class ScheduleDefinitions {
     ScheduleDefinitions(Cluster cluster) {
         this.cluster = cluster;
         list = cluster.defineRead("definitions.schedules", Named.class, new TypeReference<>() {}, this::localPage);
+        unnamed = cluster.defineRead(
+                "definitions.unnamed-schedules", String.class, new TypeReference<>() {}, this::localUnnamed);
         put = cluster.defineWrite(
                 "definitions.put-schedule",
                 Put.class,
@@ -82,6 +91,29 @@ final class ScheduleDefinitions {
                             .thenApply(all::addAll);
                 })
                 .thenApply(done -> all);
+    }
+
+    private CompletableFuture<Unnamed> localUnnamed(Principal principal, String topic) {
+        return local().list(principal, TopicSpec.named(topic), Position.START, RECORDS_SEARCHED)
+                .thenApply(page -> new Unnamed(
+                        page.partitions(),
+                        page.more()
+                                || page.records().stream()
+                                        .anyMatch(record -> record.name().isEmpty()
+                                                && record.repeat().isPresent())));
+    }
+
+    CompletableFuture<Boolean> mayHaveUnnamed(Principal principal, String topic) {
+        int partitions = cluster.topic(principal, topic).partitions().size();
+        return cluster.gather(principal, unnamed, topic).thenApply(gathered -> {
+            Collection<Unnamed> parts = gathered.results().values();
+            return parts.stream().anyMatch(Unnamed::possible)
+                    || parts.stream()
+                                    .flatMap(part -> part.partitions().stream())
+                                    .distinct()
+                                    .count()
+                            < partitions;
+        });
     }
 
     CompletableFuture<?> put(Principal principal, ScheduleEntry schedule) {

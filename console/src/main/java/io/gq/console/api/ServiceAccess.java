@@ -21,6 +21,7 @@ import io.gq.core.service.Services;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +92,16 @@ record ServiceAccess(Cluster cluster, ScheduleDefinitions named, Principal princ
     @Override
     public CompletableFuture<List<ScheduleEntry>> schedules(String topic) {
         return named.list(principal, topic);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mayHaveUnnamedSchedules(String topic) {
+        return named.mayHaveUnnamed(principal, topic);
+    }
+
+    @Override
+    public Instant now() {
+        return cluster.backend().clock().instant();
     }
 
     @Override

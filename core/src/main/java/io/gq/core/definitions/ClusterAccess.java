@@ -3,6 +3,7 @@ package io.gq.core.definitions;
 import io.gq.core.security.Acl;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.UserDescription;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,11 @@ public interface ClusterAccess {
      */
     record Topic(String name, int partitions, int replicas, Map<String, String> config, boolean loading) {}
 
+    /** Returns the current time. With this default, every schedule's start counts as a future one. */
+    default Instant now() {
+        return Instant.EPOCH;
+    }
+
     CompletableFuture<Caller> caller();
 
     CompletableFuture<List<UserDescription>> users();
@@ -34,6 +40,11 @@ public interface ClusterAccess {
     CompletableFuture<List<RouteEntry>> routes();
 
     CompletableFuture<List<ScheduleEntry>> schedules(String topic);
+
+    /** Returns false only if the topic has no schedule without a name. It may stop searching after a page of delayed records. */
+    default CompletableFuture<Boolean> mayHaveUnnamedSchedules(String topic) {
+        return CompletableFuture.completedFuture(true);
+    }
 
     CompletableFuture<List<Acl>> acls();
 

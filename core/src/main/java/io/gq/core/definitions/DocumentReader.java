@@ -45,8 +45,9 @@ public final class DocumentReader {
     private static final List<String> ROUTE =
             names("name source rules all_matches default_target dead_letter_topic from_beginning paused");
     private static final List<String> RULE = names("condition target");
-    private static final List<String> SCHEDULE = names("topic name cron zone every job_id job_type key key_base64 value"
-            + " value_base64 headers partition skip_if_open paused");
+    private static final List<String> SCHEDULE =
+            names("topic name cron zone every start job_id job_type key key_base64 value"
+                    + " value_base64 headers partition skip_if_open paused");
     private static final List<String> HEADER = names("name value value_base64");
     private static final List<String> ACL = names("principal permission operation resource_type name pattern host");
 
@@ -207,7 +208,8 @@ public final class DocumentReader {
                 headers,
                 fields.has("partition") ? fields.count("partition", 0, 0) : null,
                 fields.flag("skip_if_open", false),
-                fields.flagIfSet("paused"));
+                fields.flagIfSet("paused"),
+                fields.optional("start", DocumentReader::startMs, 0L));
         if (schedule.skipIfOpen() && schedule.jobId().isEmpty()) {
             throw fields.invalid("The field skip_if_open requires job_id or job_type.");
         }
@@ -253,12 +255,20 @@ public final class DocumentReader {
         return interval.toMillis();
     }
 
+    private static long startMs(String text) {
+        return Fields.time(text)
+                .filter(time ->
+                        time.getEpochSecond() > 0 && time.isBefore(Instant.ofEpochMilli(BrokerHeaders.NEVER_MS)))
+                .orElseThrow(() -> Fields.rejected(text, "a time after 1970-01-01T00:00:00Z and before the year 10000"))
+                .toEpochMilli();
+    }
+
     private static RecordHeader header(Node node) {
         Fields fields = new Fields(node, "a header").only(HEADER);
         String name = fields.text("name");
         if (ScheduleEntry.TIMING_HEADERS.contains(name) || ScheduleEntry.JOB_HEADERS.contains(name)) {
             throw fields.invalid("The header " + name
-                    + " cannot be set here; use the schedule's fields cron, zone, every, job_id and job_type.");
+                    + " cannot be set here; use the schedule's fields cron, zone, every, start, job_id and job_type.");
         }
         return new RecordHeader(name, fields.bytes("value"));
     }

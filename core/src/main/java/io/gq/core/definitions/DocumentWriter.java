@@ -172,6 +172,9 @@ public final class DocumentWriter {
                     "every",
                     Durations.format(Duration.ofMillis(schedule.repeat().everyMs())));
         }
+        if (schedule.startMs() != 0) {
+            fields.put("start", Instant.ofEpochMilli(schedule.startMs()).toString());
+        }
         String jobId = schedule.jobId();
         if (!jobId.equals(schedule.jobType().isEmpty() ? "" : schedule.name())) {
             fields.put("job_id", jobId);

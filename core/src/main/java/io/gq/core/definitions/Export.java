@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a cluster as a document that, applied to the same cluster, changes nothing. */
@@ -27,6 +28,8 @@ public final class Export {
 
     /** Has no entry for a topic that is loading, or whose schedules the caller may not read. */
     private final Map<String, List<ScheduleEntry>> schedules = new ConcurrentHashMap<>();
+
+    private final Set<String> withUnnamedSchedules = ConcurrentHashMap.newKeySet();
 
     private Export(ClusterAccess cluster, ClusterState state, boolean partial) {
         this.cluster = cluster;
@@ -57,6 +60,7 @@ public final class Export {
                 .filter(topic -> !topic.loading())
                 .toList();
         return Calls.forEach(open, Calls.PARALLEL, this::readSchedules)
+                .thenCompose(done -> Calls.forEach(List.copyOf(schedules.keySet()), Calls.PARALLEL, this::findUnnamed))
                 .thenCompose(done -> Calls.tolerating(code -> code == ErrorCode.UNAUTHORIZED, cluster::acls))
                 .thenApply(acls ->
                         document(acls.map(all -> all.stream().sorted().toList()).orElse(null)));
@@ -69,6 +73,16 @@ public final class Export {
                     throw Calls.prefixed("Cannot read the schedules of topic " + topic.name() + ": ", failure);
                 })
                 .thenAccept(found -> found.ifPresent(all -> schedules.put(topic.name(), all)));
+    }
+
+    /** This needs the leaders of all partitions, and only adds a warning, so its failure does not fail the export. */
+    private CompletableFuture<?> findUnnamed(String topic) {
+        return Calls.tolerating(code -> true, () -> cluster.mayHaveUnnamedSchedules(topic))
+                .thenAccept(found -> {
+                    if (found.orElse(true)) {
+                        withUnnamedSchedules.add(topic);
+                    }
+                });
     }
 
     private Definitions document(@Nullable List<Acl> acls) {
@@ -142,12 +156,19 @@ public final class Export {
         withoutSchedules(false)
                 .ifPresent(names -> warnings.add(
                         "The schedules of topics that the user may not read are not included: " + names + "."));
+        topics(topic -> withUnnamedSchedules.contains(topic.name()))
+                .ifPresent(names -> warnings.add(
+                        "Schedules without a name are not included, and these topics may have some: " + names + "."));
         return warnings;
     }
 
     private Optional<String> withoutSchedules(boolean loading) {
+        return topics(topic -> topic.loading() == loading && !schedules.containsKey(topic.name()));
+    }
+
+    private Optional<String> topics(Predicate<Topic> selected) {
         List<String> names = state.topics().values().stream()
-                .filter(topic -> topic.loading() == loading && !schedules.containsKey(topic.name()))
+                .filter(selected)
                 .map(Topic::name)
                 .toList();
         String shown = String.join(", ", names.subList(0, Math.min(names.size(), NAMES_SHOWN)));

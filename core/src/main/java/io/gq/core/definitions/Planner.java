@@ -37,7 +37,7 @@ public final class Planner {
                             new TopicPlanner(comparison, draft).plan();
                             new QueuePlanner(comparison, draft).plan();
                             new RoutePlanner(comparison, draft).plan();
-                            new SchedulePlanner(comparison, draft).plan();
+                            new SchedulePlanner(comparison, draft, cluster.now()).plan();
                             new AclPlanner(comparison, draft).plan(acls);
                             return draft.finish(cluster);
                         })));

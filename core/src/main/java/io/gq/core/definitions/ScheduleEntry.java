@@ -13,6 +13,7 @@ import io.gq.core.record.RecordHeaders;
 import io.gq.core.record.Repeat;
 import io.gq.core.service.ScheduleService;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param headers without those of the timing, and with a job's id and type first
  * @param partition receives the firings; null for the partition of the key, or else of the name
  * @param paused null to leave it as it is
+ * @param startMs no firing is earlier, and intervals are counted from it; 0 if there is none
  */
 public record ScheduleEntry(
         String topic,
@@ -36,7 +38,8 @@ public record ScheduleEntry(
         List<RecordHeader> headers,
         @Nullable Integer partition,
         boolean skipIfOpen,
-        @Nullable Boolean paused) {
+        @Nullable Boolean paused,
+        long startMs) {
 
     static final Set<String> TIMING_HEADERS = Set.of(
             BrokerHeaders.CRON,
@@ -60,6 +63,20 @@ public record ScheduleEntry(
         key = key == null && !jobId.isEmpty() ? UTF_8.encode(jobId) : key;
     }
 
+    /** Describes a schedule without a start. */
+    public ScheduleEntry(
+            String topic,
+            String name,
+            Repeat repeat,
+            @Nullable ByteBuffer key,
+            @Nullable ByteBuffer value,
+            List<RecordHeader> headers,
+            @Nullable Integer partition,
+            boolean skipIfOpen,
+            @Nullable Boolean paused) {
+        this(topic, name, repeat, key, value, headers, partition, skipIfOpen, paused, 0);
+    }
+
     /** Describes a schedule that exists. */
     public static ScheduleEntry existing(String topic, ScheduleService.Stored stored) {
         Record record = RecordBatch.at(stored.batch(), stored.batch().position())
@@ -75,7 +92,8 @@ public record ScheduleEntry(
                 record.headers(),
                 stored.partition(),
                 stored.skipIfOpen(),
-                stored.paused());
+                stored.paused(),
+                stored.startMs());
     }
 
     /** Returns the headers for those of the two texts that are not empty. */
@@ -116,6 +134,9 @@ public record ScheduleEntry(
         } else {
             all.add(header(BrokerHeaders.EVERY, Long.toString(repeat.everyMs())));
         }
+        if (startMs != 0) {
+            all.add(header(BrokerHeaders.DELIVER_AT, Long.toString(startMs)));
+        }
         return all;
     }
 
@@ -134,10 +155,23 @@ public record ScheduleEntry(
     }
 
     ScheduleEntry withPartition(@Nullable Integer number) {
-        return new ScheduleEntry(topic, name, repeat, key, value, headers, number, skipIfOpen, paused);
+        return new ScheduleEntry(topic, name, repeat, key, value, headers, number, skipIfOpen, paused, startMs);
     }
 
     ScheduleEntry withPaused(@Nullable Boolean state) {
-        return new ScheduleEntry(topic, name, repeat, key, value, headers, partition, skipIfOpen, state);
+        return new ScheduleEntry(topic, name, repeat, key, value, headers, partition, skipIfOpen, state, startMs);
+    }
+
+    ScheduleEntry withStart(long timeMs) {
+        return new ScheduleEntry(topic, name, repeat, key, value, headers, partition, skipIfOpen, paused, timeMs);
+    }
+
+    /** Returns the equivalent schedule whose start, if any, is in the future. A broker would fire one with a past start immediately. */
+    ScheduleEntry after(Instant now) {
+        long nowMs = now.toEpochMilli();
+        if (startMs == 0 || startMs > nowMs) {
+            return this;
+        }
+        return withStart(repeat.everyMs() == 0 ? 0 : repeat.firstMs(startMs, nowMs) + repeat.everyMs());
     }
 }

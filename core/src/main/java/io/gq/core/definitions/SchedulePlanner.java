@@ -3,15 +3,17 @@ package io.gq.core.definitions;
 import static io.gq.core.definitions.Definitions.orNone;
 
 import io.gq.core.definitions.Draft.Phase;
+import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Plans the changes to named schedules. An unchanged one is not saved again, which would lose the phase that a start time gave it. */
-record SchedulePlanner(Comparison comparison, Draft draft) {
+/** Plans the changes to named schedules. Two starts are equal if they lead to the same firings after {@code now}. */
+record SchedulePlanner(Comparison comparison, Draft draft, Instant now) {
 
     void plan() {
         for (ScheduleEntry schedule : orNone(comparison.document().schedules())) {
-            plan(comparison.schedules().get(schedule.id()), schedule);
+            ScheduleEntry existing = comparison.schedules().get(schedule.id());
+            plan(existing == null ? null : existing.after(now), schedule);
         }
         comparison.schedules().forEach((id, schedule) -> {
             if (!comparison.schedulesAfter().containsKey(id)) {
@@ -25,7 +27,12 @@ record SchedulePlanner(Comparison comparison, Draft draft) {
 
     private void plan(@Nullable ScheduleEntry existing, ScheduleEntry listed) {
         Pause pause = Pause.of(existing == null ? null : existing.paused(), listed.paused());
-        ScheduleEntry wanted = listed.withPaused(pause.after());
+        long startMs =
+                existing != null && listed.startMs() == 0 && existing.repeat().equals(listed.repeat())
+                        ? existing.startMs()
+                        : listed.startMs();
+        ScheduleEntry wanted =
+                listed.withPaused(pause.after()).withStart(startMs).after(now);
         // Without a partition in the document, the schedule may stay in any.
         ScheduleEntry before = existing == null || listed.partition() != null ? existing : existing.withPartition(null);
         boolean saves = before == null || !before.withPaused(pause.after()).equals(wanted);
@@ -49,7 +56,7 @@ record SchedulePlanner(Comparison comparison, Draft draft) {
                 change,
                 cluster -> pause.following(
                         saves,
-                        () -> cluster.putSchedule(wanted),
+                        () -> cluster.putSchedule(wanted.after(cluster.now())),
                         () -> cluster.pauseSchedule(wanted.topic(), wanted.name(), pause.after())));
     }
 

@@ -92,8 +92,18 @@ public interface ScheduleService {
     /** The offset that identifies a named schedule, and its next firing. */
     record Saved(long offset, long dueMs, boolean replaced) {}
 
-    /** A named schedule as {@link #put} took it, except for a start time. */
-    record Stored(String name, int partition, ByteBuffer batch, boolean skipIfOpen, boolean paused) {}
+    /**
+     * A named schedule as {@link #put} took it, except that its batch has no start time.
+     *
+     * @param startMs the next regular firing if a start time determines it, and otherwise 0
+     */
+    record Stored(String name, int partition, ByteBuffer batch, boolean skipIfOpen, boolean paused, long startMs) {
+
+        /** Describes a schedule without a start time. */
+        public Stored(String name, int partition, ByteBuffer batch, boolean skipIfOpen, boolean paused) {
+            this(name, partition, batch, skipIfOpen, paused, 0);
+        }
+    }
 
     CompletableFuture<Page> list(Principal principal, TopicSpec topic, Position after, int recordsMax);
 

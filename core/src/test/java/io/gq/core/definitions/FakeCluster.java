@@ -7,6 +7,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.security.Acl;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.UserDescription;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,7 @@ final class FakeCluster implements ClusterAccess {
 
     Caller caller = new Caller("user:anonymous", SecurityMode.OPEN);
     int brokersUp = 3;
+    Instant now = Instant.parse("2027-01-10T12:00:00Z");
 
     private <T> CompletableFuture<T> read(String call, T result) {
         ErrorCode code = failing.get(call);
@@ -90,6 +92,16 @@ final class FakeCluster implements ClusterAccess {
                 schedules.values().stream()
                         .filter(schedule -> schedule.topic().equals(topic))
                         .toList());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mayHaveUnnamedSchedules(String topic) {
+        return read("unnamed schedules " + topic, false);
+    }
+
+    @Override
+    public Instant now() {
+        return now;
     }
 
     @Override

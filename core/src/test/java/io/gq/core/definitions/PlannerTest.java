@@ -12,8 +12,10 @@ import io.gq.core.definitions.ClusterAccess.Topic;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.User;
 import io.gq.core.security.UserDescription;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -347,6 +349,67 @@ class PlannerTest {
         cluster.users.add(new UserDescription(User.named("shop.admin"), "shop", Map.of()));
 
         assertThat(export(cluster, true)).containsEntry("partial", true);
+    }
+
+    private List<String> applyTick(String fields) {
+        return apply(only("schedules", entry("topic=orders name=tick " + fields)), false);
+    }
+
+    private Instant startOfTick() {
+        return Instant.ofEpochMilli(
+                Objects.requireNonNull(cluster.schedules.get("orders/tick")).startMs());
+    }
+
+    @Test
+    void shouldKeepThePhaseOfAPastStartWithoutFiringImmediately() {
+        apply(only("topics", entry("name=orders")), false);
+
+        applyTick("every=1d start=2020-06-01T05:00:00+02:00");
+        assertThat(startOfTick()).isEqualTo("2027-01-11T03:00:00Z");
+
+        cluster.now = Instant.parse("2027-03-01T03:00:00Z");
+        assertThat(applyTick("every=1d start=2020-06-01T03:00:00Z")).isEmpty();
+        assertThat(applyTick("every=1d value=changed")).hasSize(1);
+        assertThat(startOfTick()).isEqualTo("2027-03-02T03:00:00Z");
+
+        applyTick("cron=@daily start=2020-06-01T03:00:00Z");
+        assertThat(startOfTick()).isEqualTo(Instant.EPOCH);
+        assertThat(applyTick("cron=@daily start=2020-06-01T03:00:00Z")).isEmpty();
+    }
+
+    @Test
+    void shouldChangeAFutureStartOnlyWithTheTiming() {
+        apply(only("topics", entry("name=orders")), false);
+        applyTick("every=1d start=2027-06-01T03:00:00Z");
+
+        assertThat(export(cluster, false).toString()).contains("start=2027-06-01T03:00:00Z");
+        assertThat(applyTick("every=1d")).isEmpty();
+        assertThat(applyTick("every=1d start=2027-05-01T03:00:00Z")).hasSize(1);
+        assertThat(startOfTick()).isEqualTo("2027-05-01T03:00:00Z");
+        applyTick("every=2d");
+        assertThat(startOfTick()).isEqualTo(Instant.EPOCH);
+        assertThatThrownBy(() -> applyTick("every=1d start=2027-05-01")).hasMessageContaining("a time with its zone");
+        assertThatThrownBy(() -> applyTick("every=1d start=1969-05-01T03:00:00Z"))
+                .hasMessageContaining("after 1970");
+    }
+
+    @Test
+    void shouldNotSaveAStartThatPassedAfterThePlanWasMade() {
+        apply(only("topics", entry("name=orders")), false);
+        Plan plan = plan(only("schedules", entry("topic=orders name=tick every=1h start=2027-01-10T12:01:00Z")), false);
+
+        cluster.now = Instant.parse("2027-01-10T12:02:00Z");
+        plan.apply(cluster, change -> {}).join();
+
+        assertThat(startOfTick()).isEqualTo("2027-01-10T13:01:00Z");
+    }
+
+    @Test
+    void shouldWarnOfATopicThatCannotBeSearchedForUnnamedSchedules() {
+        apply(shop(), false);
+        cluster.failing.put("unnamed schedules big", ErrorCode.LEADER_NOT_AVAILABLE);
+
+        assertThat(export(cluster, false).toString()).contains("these topics may have some: big.");
     }
 
     @Test

@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.cli.OnTerminal;
 import io.gq.cli.Tool;
 import io.gq.client.GqClient;
+import io.gq.client.producer.Producer;
+import io.gq.client.producer.ProducerRecord;
 import io.gq.client.schedule.Scheduled;
+import io.gq.client.schedule.Schedules;
 import io.gq.it.cluster.ClusterFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -182,6 +188,53 @@ class DefinitionCommandsTest {
             assertThat(client.schedules().find("emails", "digest").orElseThrow().paused())
                     .isTrue();
         }
+    }
+
+    @Test
+    void shouldExportTheStartOfASchedule() throws IOException {
+        Instant start = Instant.now().plus(Duration.ofDays(150)).truncatedTo(ChronoUnit.HOURS);
+        for (String name : List.of("interval", "cron", "paused", "fired")) {
+            String rule = name.equals("cron") ? " --cron @daily" : " --every 1d";
+            succeeded(Tool.GQ.run(words("schedule create orders tick --name " + name + rule + " --start " + start)));
+        }
+        try (GqClient client = cluster.connect()) {
+            Schedules schedules = client.schedules();
+            Instant delayed = schedules
+                    .put(
+                            "delayed",
+                            ProducerRecord.ofText("orders", "tick")
+                                    .cron("@daily", ZoneOffset.UTC)
+                                    .deliverAfter(Duration.ofDays(150)))
+                    .due();
+            schedules.pause("orders", "paused");
+            schedules.fire("orders", "fired");
+
+            String exported = succeeded(admin("export"));
+            assertThat(succeeded(apply(exported, ""))).startsWith("0 created, 0 updated, 0 deleted");
+            succeeded(apply("schedules: []", " --prune --yes"));
+            succeeded(apply(exported, ""));
+            schedules.resume("orders", "paused");
+
+            assertThat(schedules.named("orders"))
+                    .hasSize(5)
+                    .allSatisfy(schedule -> assertThat(schedule.due())
+                            .as(schedule.name())
+                            .isEqualTo(schedule.name().equals("delayed") ? delayed : start));
+            assertThat(exported.split("start: ", -1))
+                    .as("the example's schedule has none")
+                    .hasSize(6);
+        }
+    }
+
+    @Test
+    void shouldWarnOfSchedulesWithoutANameButNotOfDelayedRecords() {
+        succeeded(Tool.GQ.run(words("schedule create orders tick --every 1d")));
+        try (GqClient client = cluster.connect();
+                Producer producer = client.producer().build()) {
+            producer.sendAndWait(ProducerRecord.ofText("large-orders", "later").deliverAfter(Duration.ofDays(1)));
+        }
+
+        assertThat(admin("export").err()).contains("without a name are not included", "may have some: orders.");
     }
 
     @Test

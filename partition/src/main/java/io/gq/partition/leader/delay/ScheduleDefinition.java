@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
 
     private static final int NAME_MAX = 200;
+    private static final long NOT_SET = -1;
+    private static final long CRON_STEP_MS = 60_000;
 
     /** @throws BrokerException INVALID_REQUEST or MESSAGE_TOO_LARGE; NOT_READY if the brokers agree on no time */
     static ScheduleDefinition of(
@@ -47,15 +49,39 @@ record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST, "Only a schedule of jobs can skip a firing while the last job is open.");
         }
-        UUID timing = UUID.nameUUIDFromBytes(new Encoder()
+        UUID timing = timing(
+                repeat,
+                options.deliverAtMs().orElse(NOT_SET),
+                options.deliverAfterMs().orElse(NOT_SET));
+        return new ScheduleDefinition(
+                new DelayEntry.Named(name, partition, timing, 0, 0, Status.NONE.skipIfOpen(skipIfOpen), 0), first);
+    }
+
+    private static UUID timing(Repeat repeat, long deliverAtMs, long deliverAfterMs) {
+        return UUID.nameUUIDFromBytes(new Encoder()
                 .text(repeat.cron())
                 .text(repeat.everyMs() == 0 ? repeat.zone() : "")
                 .i64(repeat.everyMs())
-                .i64(options.deliverAtMs().orElse(-1))
-                .i64(options.deliverAfterMs().orElse(-1))
+                .i64(deliverAtMs)
+                .i64(deliverAfterMs)
                 .toArray());
-        return new ScheduleDefinition(
-                new DelayEntry.Named(name, partition, timing, 0, 0, Status.NONE.skipIfOpen(skipIfOpen), 0), first);
+    }
+
+    /**
+     * Returns the next regular firing if the schedule's start determines it, and otherwise 0. Only a hash of the start is stored. It sets
+     * the phase of an interval for ever, but only the first firing of a cron expression.
+     */
+    static long startMs(DelayEntry entry, DelayEntry.Named named, Repeat repeat) {
+        if (named.timing().equals(timing(repeat, NOT_SET, NOT_SET))) {
+            return 0;
+        }
+        // While a firing awaits its confirmation, the entry's due time is that of the next attempt.
+        long dueMs = named.sequence() != 0 ? named.firingMs() : entry.dueMs();
+        long regularMs = named.regularMs() != 0 ? named.regularMs() : dueMs;
+        boolean followsCron = repeat.everyMs() == 0
+                && regularMs % CRON_STEP_MS == 0
+                && !named.timing().equals(timing(repeat, regularMs, NOT_SET));
+        return followsCron ? 0 : regularMs;
     }
 
     static void checkName(String name) {

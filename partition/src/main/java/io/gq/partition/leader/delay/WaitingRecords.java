@@ -90,19 +90,25 @@ public record WaitingRecords(PartitionView log, DelayTable table) {
             DelayEntry entry = table.read(index -> index.named(name));
             DelayEntry.Named named = entry == null ? null : entry.named();
             if (entry != null && named != null && bytes < STORED_BYTES_MAX) {
-                reading(reader -> page.add(stored(named, reader.read(entry).record())));
+                reading(reader -> page.add(stored(entry, named, reader.read(entry))));
                 bytes += page.get(page.size() - 1).batch().remaining();
             }
         }
         return page;
     }
 
-    private static ScheduleService.Stored stored(DelayEntry.Named named, Record record) {
+    private static ScheduleService.Stored stored(DelayEntry entry, DelayEntry.Named named, Delayed schedule) {
+        Record record = schedule.record();
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE, RecordBatch.HEADER_BYTES);
         batch.append(0, record.key(), record.value(), record.headers());
         ScheduleService.Status status = named.status();
         return new ScheduleService.Stored(
-                named.name(), named.partition(), batch.build(), status.skipIfOpen(), status.paused());
+                named.name(),
+                named.partition(),
+                batch.build(),
+                status.skipIfOpen(),
+                status.paused(),
+                ScheduleDefinition.startMs(entry, named, schedule.repeat().orElseThrow()));
     }
 
     private NavigableSet<String> firstNames(String fromName, int max) {

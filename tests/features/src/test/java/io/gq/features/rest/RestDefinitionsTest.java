@@ -3,9 +3,13 @@ package io.gq.features.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gq.client.GqClient;
+import io.gq.client.producer.Producer;
+import io.gq.client.producer.ProducerRecord;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SharedCluster;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -27,7 +31,7 @@ class RestDefinitionsTest {
              'queues':[{'name':'mail','jobs':true,'max_attempts':9,'paused':true}],
              'routes':[{'name':'split','source':'orders','rules':[{'condition':'key = a','target':'big'}],'paused':true}],
              'schedules':[{'topic':'mail','name':'digest','cron':'@yearly','job_type':'digest','skip_if_open':true},
-               {'topic':'orders','name':'tick','every':'9h','value_base64':'AP8K','paused':true}]}""";
+               {'topic':'orders','name':'tick','every':'9h','start':'2020-01-01T00:00:00Z','value_base64':'AP8K','paused':true}]}""";
 
     private Api api;
 
@@ -49,6 +53,7 @@ class RestDefinitionsTest {
         JsonNode exported = api.get("/definitions");
 
         assertThat(exported.at("/schedules/1/value_base64").asText()).isEqualTo("AP8K");
+        assertThat(exported.at("/schedules/1/start").asText()).endsWith(":00:00Z");
         cluster.brokers()
                 .forEach(broker -> Api.eventually(() -> {
                     assertThat(new Api(broker).get("/definitions")).isEqualTo(exported);
@@ -64,6 +69,19 @@ class RestDefinitionsTest {
         other.awaitValue("/topics", "/total", 0);
         other.post(200, APPLY, exported.toString());
         assertThat(other.get("/definitions")).isEqualTo(exported);
+    }
+
+    @Test
+    void shouldWarnOfAScheduleWithoutAName(ClusterFixture cluster) {
+        Api.eventually(() -> assertThat(api.get("/definitions").toString()).doesNotContain("without a name"));
+        try (GqClient client = cluster.connect();
+                Producer producer = client.producer().build()) {
+            producer.sendAndWait(ProducerRecord.ofText("orders", "tick")
+                    .every(Duration.ofDays(1))
+                    .toPartition(1));
+        }
+
+        assertThat(api.get("/definitions").get("warnings").toString()).contains("may have some: orders.");
     }
 
     @Test
