@@ -74,6 +74,46 @@ class ProfileCommandTest {
         assertThat(admin.run("profile use prod")).contains("warning: GQ_BOOTSTRAP is set");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"show", "show prod", "list", "use prod", "alter prod --bootstrap 127.0.0.1:14103"})
+    void shouldNameTheVariablesThatOverrideTheCurrentProfile(String command) {
+        admin.run("profile create prod --use --bootstrap 127.0.0.1:14101");
+        assertThat(admin.run("profile " + command)).doesNotContain("warning");
+
+        admin.environment.put("GQ_TOKEN", "gq_01_ab");
+        admin.environment.put("GQ_TLS_CA", "system");
+        assertThat(admin.run("profile " + command))
+                .contains("override the profile in this shell: GQ_TLS_CA, GQ_TOKEN.")
+                .doesNotContain("gq_01_ab");
+
+        admin.environment.put("GQ_BOOTSTRAP", "127.0.0.1:14102");
+        assertThat(admin.run("profile " + command)).startsWith("exit 0").contains("warning: GQ_BOOTSTRAP is set");
+    }
+
+    @Test
+    void shouldShowTheProfileThatAnOptionOrAVariableSelects() {
+        admin.run("profile create prod --use --bootstrap 127.0.0.1:14101");
+        admin.run("profile create test --bootstrap 127.0.0.1:14102");
+        assertThat(admin.run("profile show --profile test")).contains("127.0.0.1:14102");
+
+        admin.environment.put("GQ_PROFILE", "test");
+        assertThat(admin.run("profile show")).contains("127.0.0.1:14102").doesNotContain("warning");
+        assertThat(admin.run("profile list")).contains("commands in this shell use profile test");
+        assertThat(admin.run("profile show prod")).contains("commands in this shell use profile test");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"profiles\": {}}", "[]", "}", "# a note"})
+    void shouldRejectAndKeepAFileWithTextAfterTheDocument(String appended) throws IOException {
+        admin.run("profile create prod --bootstrap 127.0.0.1:14101");
+        String text = Files.readString(file()) + appended;
+        Files.writeString(file(), text);
+
+        assertThat(admin.run("profile use prod")).startsWith("exit 2").contains(file() + ":9");
+        assertThat(admin.run("profile list")).startsWith("exit 2");
+        assertThat(file()).hasContent(text);
+    }
+
     @Test
     void shouldPrintTheReleasedJsonFields() {
         String profile =

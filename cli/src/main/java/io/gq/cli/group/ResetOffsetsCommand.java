@@ -1,6 +1,8 @@
 package io.gq.cli.group;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.cli.support.Amounts;
 import io.gq.cli.support.ClientCommand;
@@ -240,8 +242,10 @@ public final class ResetOffsetsCommand extends ClientCommand {
 
     private Map<TopicPartition, Long> read(Path file) {
         try (InputStream in = InputText.of(Files.newInputStream(file), terminal::say)) {
-            List<Map<String, Object>> rows =
-                    new ObjectMapper().readValue(in, new TypeReference<List<Map<String, Object>>>() {});
+            List<Map<String, Object>> rows = new ObjectMapper()
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                    .readValue(in, new TypeReference<List<Map<String, Object>>>() {});
             Map<TopicPartition, Long> offsets = new HashMap<>();
             for (Map<String, Object> row : rows) {
                 offsets.put(

@@ -18,11 +18,13 @@ import io.gq.cli.support.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -97,7 +99,7 @@ public final class ProfileCommand implements ClusterCommand {
         });
         print(saved, profile);
         if (select) {
-            warnOfVariables(name);
+            warnOfVariables(saved, name);
         }
     }
 
@@ -139,6 +141,9 @@ public final class ProfileCommand implements ClusterCommand {
             return profiles.with(checked(name, settings));
         });
         print(saved, saved.get(name));
+        if (name.equals(saved.current())) {
+            warnOfVariables(saved, name);
+        }
     }
 
     @Command(
@@ -160,12 +165,12 @@ public final class ProfileCommand implements ClusterCommand {
         if (none == (name != null)) {
             throw new UsageException("Give either the name of a profile or --none.");
         }
-        var unused = file.update(profiles ->
+        Profiles saved = file.update(profiles ->
                 profiles.using(name == null ? "" : profiles.get(name).name()));
         done(
                 JsonObject.of("current", name),
                 name == null ? "No profile is current." : "The current profile is " + name + ".");
-        warnOfVariables(name == null ? "" : name);
+        warnOfVariables(saved, saved.current());
     }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List the profiles.")
@@ -188,6 +193,9 @@ public final class ProfileCommand implements ClusterCommand {
                             : settings.getOrDefault(ConnectionSetting.LOGIN_USER, "(none)"));
         }
         out.finish();
+        if (!profiles.byName().isEmpty()) {
+            warnOfVariables(profiles, profiles.current());
+        }
     }
 
     @Command(name = "show", mixinStandardHelpOptions = true, description = "Show the settings of a profile.")
@@ -196,17 +204,19 @@ public final class ProfileCommand implements ClusterCommand {
             @Parameters(
                             paramLabel = "NAME",
                             arity = "0..1",
-                            description = "Name of the profile. Default: the one in GQ_PROFILE, or the current one.")
+                            description =
+                                    "Name of the profile. Default: the one in --profile or GQ_PROFILE, or the current one.")
                     @Nullable
                     String name) {
         Profiles profiles = file.read();
-        print(
-                profiles,
-                name != null
-                        ? profiles.get(name)
-                        : profiles.selected(terminal.environment())
-                                .orElseThrow(() -> new UsageException(
-                                        "No profile is current. Name one, or see gq profile list.")));
+        String named = name != null ? name : common.connectionOptions().profile();
+        Profile profile = named != null
+                ? profiles.get(named)
+                : profiles.selected(terminal.environment())
+                        .orElseThrow(
+                                () -> new UsageException("No profile is current. Name one, or see gq profile list."));
+        print(profiles, profile);
+        warnOfVariables(profiles, profile.name());
     }
 
     @Command(
@@ -232,14 +242,29 @@ public final class ProfileCommand implements ClusterCommand {
         return new Profile(name, settings);
     }
 
-    private void warnOfVariables(String current) {
-        String named = terminal.environment().getOrDefault("GQ_PROFILE", "");
-        if (terminal.environment().containsKey("GQ_BOOTSTRAP")) {
+    /** Names the variables that keep commands from using this profile as it is shown. */
+    private void warnOfVariables(Profiles profiles, String shown) {
+        Map<String, String> environment = terminal.environment();
+        String named = environment.getOrDefault("GQ_PROFILE", "");
+        if (environment.containsKey("GQ_BOOTSTRAP")) {
             common.remark(
                     terminal,
                     "warning: GQ_BOOTSTRAP is set, so commands in this shell use a profile only with --profile.");
-        } else if (!named.isEmpty() && !named.equals(current)) {
+            return;
+        }
+        if (!named.isEmpty() && !named.equals(shown) && shown.equals(profiles.current())) {
             common.remark(terminal, "warning: GQ_PROFILE is set, so commands in this shell use profile " + named + ".");
+        }
+        List<String> overriding = Stream.concat(
+                        Arrays.stream(ConnectionSetting.values()).map(ConnectionSetting::variable),
+                        Stream.of("GQ_TOKEN"))
+                .filter(variable -> !environment.getOrDefault(variable, "").isEmpty())
+                .toList();
+        if (!shown.isEmpty() && !overriding.isEmpty()) {
+            common.remark(
+                    terminal,
+                    "warning: Without --profile, these variables override the profile in this shell: "
+                            + String.join(", ", overriding) + ".");
         }
     }
 

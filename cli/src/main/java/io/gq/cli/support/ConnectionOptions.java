@@ -88,6 +88,11 @@ public final class ConnectionOptions {
     @Nullable
     String tokenFile;
 
+    /** Returns the value of {@code --profile}. */
+    public @Nullable String profile() {
+        return profile;
+    }
+
     /** Returns the settings that were given as options. An empty TLS option is kept, because it turns off its variable. */
     public Map<ConnectionSetting, String> given() {
         Map<ConnectionSetting, String> given = new EnumMap<>(ConnectionSetting.class);

@@ -27,7 +27,7 @@ public enum ConnectionSetting {
         return option;
     }
 
-    String variable() {
+    public String variable() {
         return variable;
     }
 

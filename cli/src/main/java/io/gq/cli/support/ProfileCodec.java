@@ -59,6 +59,9 @@ final class ProfileCodec {
                 default -> throw invalid("field '" + parser.currentName() + "'", "current or profiles");
             }
         }
+        if (parser.nextToken() != null) {
+            throw invalid("a second JSON document", "only one; move its profiles into the first");
+        }
         return new Profiles(current, byName);
     }
 

@@ -72,6 +72,17 @@ class GroupCommandsTest {
                 .containsPattern("terminals +0 +[1-9]\\d* +0");
         assertThat(admin(cluster, "reset-offsets", "typists", "--to-file", undo.toString(), "--dry-run"))
                 .containsPattern("terminals +0 +0 +[1-9]");
+        Files.writeString(undo, Files.readString(undo).repeat(2));
+        assertThat(Tool.GQ_ADMIN
+                        .run(
+                                "reset-offsets",
+                                "typists",
+                                "--to-file",
+                                undo.toString(),
+                                "--bootstrap",
+                                cluster.bootstrap())
+                        .err())
+                .contains("cannot read --to-file", "Trailing token");
         assertThat(admin(cluster, "list-groups")).contains("typists");
         admin(cluster, "delete-group", "typists");
         assertThat(admin(cluster, "list-groups")).doesNotContain("typists");
