@@ -84,6 +84,11 @@ public final class PauseGate {
         }
     }
 
+    /** Starts a pause for a backup that omits no topic. */
+    public @Nullable CompletableFuture<Void> pause() {
+        return pause(topic -> false);
+    }
+
     /**
      * Starts a pause.
      *

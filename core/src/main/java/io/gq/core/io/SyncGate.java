@@ -23,6 +23,11 @@ public final class SyncGate {
     private final LongSupplier nanoClock;
     private final LongConsumer durations;
 
+    /** Creates a gate that measures nothing. */
+    public SyncGate(int syncsMax) {
+        this(syncsMax, () -> 0, nanos -> {});
+    }
+
     /**
      * @param syncsMax syncs in flight, at least 1
      * @param durations receives the nanoseconds of each sync, without its wait for a turn
@@ -49,6 +54,11 @@ public final class SyncGate {
     public long enter() {
         free.acquireUninterruptibly();
         return nanoClock.getAsLong();
+    }
+
+    /** Ends a turn without measuring it. */
+    public void leave() {
+        free.release();
     }
 
     public void leave(long enteredNanos) {

@@ -70,4 +70,42 @@ public record Job(
     public Job {
         history = List.copyOf(history);
     }
+
+    /** Describes a job without times and without a batch. */
+    public Job(
+            String id,
+            String key,
+            String type,
+            int priority,
+            int partition,
+            long offset,
+            State state,
+            int attempts,
+            String worker,
+            long dueMs,
+            long retryAtMs,
+            List<Attempt> history,
+            String progress,
+            @Nullable LetterId letter,
+            @Nullable ByteBuffer payload) {
+        this(
+                id,
+                key,
+                type,
+                priority,
+                partition,
+                offset,
+                state,
+                attempts,
+                worker,
+                dueMs,
+                retryAtMs,
+                history,
+                progress,
+                letter,
+                payload,
+                Times.UNKNOWN,
+                "",
+                "");
+    }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +29,30 @@ public record JobEncoding(
         boolean replace,
         JobExtras extras) {
 
+    /** How long a new job queue remembers a job that has ended. */
+    public static final long WINDOW_MS = Duration.ofDays(1).toMillis();
+
     private static final String TIMEOUT_MS = "gq-job-timeout-ms";
     private static final Duration TIME_MAX = Duration.ofMillis(BrokerHeaders.TIME_MS_MAX);
+
+    /** Describes a job without extras. */
+    public JobEncoding(
+            String id,
+            @Nullable String key,
+            String type,
+            Duration timeout,
+            Duration delay,
+            int priority,
+            OptionalInt attemptsMax,
+            List<String> tags,
+            boolean replace) {
+        this(id, key, type, timeout, delay, priority, attemptsMax, tags, replace, JobExtras.NONE);
+    }
+
+    /** Returns the settings that a job queue's topic needs for this deduplication window. */
+    public static Map<String, String> topicConfig(long windowMs) {
+        return JobTopics.config(windowMs);
+    }
 
     /** The id of the job that a schedule enqueues for a due time. */
     public static String firingId(String id, long dueMs) {

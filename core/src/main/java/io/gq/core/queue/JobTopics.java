@@ -1,7 +1,6 @@
 package io.gq.core.queue;
 
 import io.gq.core.BrokerException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -11,14 +10,14 @@ public final class JobTopics {
     private static final String DEDUPLICATION = "deduplication_enabled";
     private static final String WINDOW = "deduplication_window_ms";
 
-    /** How long a new job queue remembers a job that has ended. */
-    private static final long WINDOW_MS = Duration.ofDays(1).toMillis();
-
     private JobTopics() {}
 
     /** Returns the settings that a topic needs for jobs. A longer deduplication window in its {@code current} settings is kept. */
     public static Map<String, String> config(Map<String, String> current) {
-        long windowMs = Math.max(WINDOW_MS, Long.parseLong(current.getOrDefault(WINDOW, "0")));
+        return config(Math.max(JobEncoding.WINDOW_MS, Long.parseLong(current.getOrDefault(WINDOW, "0"))));
+    }
+
+    static Map<String, String> config(long windowMs) {
         return Map.of(DEDUPLICATION, "true", WINDOW, Long.toString(windowMs));
     }
 
@@ -38,6 +37,6 @@ public final class JobTopics {
     public static String withoutDeduplication(String topic) {
         return "Topic " + topic
                 + " exists without deduplication, which jobs need. Enable it with: gq-admin alter-topic " + topic
-                + " --config " + DEDUPLICATION + "=true --config " + WINDOW + "=" + WINDOW_MS;
+                + " --config " + DEDUPLICATION + "=true --config " + WINDOW + "=" + JobEncoding.WINDOW_MS;
     }
 }

@@ -64,6 +64,36 @@ public record QueuePolicy(
         retries = List.copyOf(retries);
     }
 
+    /** Describes a queue without a time range. */
+    public QueuePolicy(
+            Duration lease,
+            int attemptsMax,
+            Duration retryFirst,
+            Duration retryMax,
+            String deadLetterTopic,
+            boolean byKey,
+            boolean priorities,
+            List<Duration> retries,
+            Duration hold,
+            boolean jobs,
+            QueueLimits limits,
+            boolean paused) {
+        this(
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                paused,
+                QueueRange.NONE);
+    }
+
     /** @throws BrokerException INVALID_REQUEST if a value is out of range */
     public QueuePolicy validated() {
         check("lease", lease, Duration.ofMillis(100), Duration.ofDays(1));

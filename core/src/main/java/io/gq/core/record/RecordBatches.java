@@ -23,6 +23,26 @@ public final class RecordBatches {
     }
 
     /**
+     * Returns the size of the consecutive valid batches from the buffer's position on. Any bytes after them are truncated, corrupt or
+     * were never written.
+     *
+     * @param sizeMax a larger batch counts as corrupt
+     */
+    public static int validBytes(ByteBuffer buffer, int sizeMax) {
+        int at = buffer.position();
+        while (at < buffer.limit()) {
+            RecordBatch batch = RecordBatch.at(buffer, at);
+            try {
+                batch.validate(sizeMax);
+            } catch (CorruptBatchException e) {
+                break;
+            }
+            at += batch.sizeInBytes();
+        }
+        return at - buffer.position();
+    }
+
+    /**
      * Checks what a client sent: exactly one valid batch, position to limit, with at least one record, of an idempotent producer or
      * of none.
      *

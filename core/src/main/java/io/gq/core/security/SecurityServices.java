@@ -13,4 +13,11 @@ public record SecurityServices(
         SecurityAdminService admin,
         IssuerAdminService issuers,
         Optional<SignInService> signIn,
-        AuditSink audit) {}
+        AuditSink audit) {
+
+    /** Describes a listener without identity providers. */
+    public SecurityServices(
+            AuthenticationService authentication, Authorizer authorizer, SecurityAdminService admin, AuditSink audit) {
+        this(authentication, authorizer, admin, new NoIssuers(), Optional.empty(), audit);
+    }
+}

@@ -34,4 +34,35 @@ public record BrokerDescription(
     public BrokerDescription {
         listeners = Map.copyOf(listeners);
     }
+
+    /** Describes a broker without corrupt replicas. */
+    public BrokerDescription(
+            NodeId node,
+            String incarnation,
+            @Nullable Address address,
+            Map<String, Address> listeners,
+            String rack,
+            boolean alive,
+            int replicas,
+            int leaders,
+            String version,
+            int featureLevel,
+            boolean diskFull) {
+        this(node, incarnation, address, listeners, rack, alive, replicas, leaders, version, featureLevel, diskFull, 0);
+    }
+
+    /** Describes a broker with free disk space and without corrupt replicas. */
+    public BrokerDescription(
+            NodeId node,
+            String incarnation,
+            @Nullable Address address,
+            Map<String, Address> listeners,
+            String rack,
+            boolean alive,
+            int replicas,
+            int leaders,
+            String version,
+            int featureLevel) {
+        this(node, incarnation, address, listeners, rack, alive, replicas, leaders, version, featureLevel, false, 0);
+    }
 }

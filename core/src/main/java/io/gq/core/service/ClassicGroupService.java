@@ -70,6 +70,18 @@ public interface ClassicGroupService {
         public Joined {
             members = List.copyOf(members);
         }
+
+        /** Describes a member that has no former id. */
+        public Joined(
+                String member,
+                int generation,
+                String type,
+                String protocol,
+                String leader,
+                boolean assigned,
+                List<Joiner> members) {
+            this(member, "", generation, type, protocol, leader, assigned, members);
+        }
     }
 
     /** A member as it names itself once it has joined. */
@@ -90,6 +102,12 @@ public interface ClassicGroupService {
      */
     CompletableFuture<ByteBuffer> sync(
             Principal principal, Membership member, String type, String protocol, Map<String, ByteBuffer> assignments);
+
+    /** Synchronizes without a check of the type and the protocol. */
+    default CompletableFuture<ByteBuffer> sync(
+            Principal principal, Membership member, Map<String, ByteBuffer> assignments) {
+        return sync(principal, member, "", "", assignments);
+    }
 
     CompletableFuture<Void> heartbeat(Principal principal, Membership member);
 

@@ -34,6 +34,34 @@ public record ClusterDescription(
         mesh = List.copyOf(mesh);
     }
 
+    /** Describes a cluster without starting partitions. */
+    public ClusterDescription(
+            String clusterId,
+            @Nullable NodeId controller,
+            long imageVersion,
+            int featureLevel,
+            List<BrokerDescription> brokers,
+            int topics,
+            int partitions,
+            int leaderlessPartitions,
+            List<NodeId> controllerVoters,
+            NodeId answeredBy,
+            List<MeshPeer> mesh) {
+        this(
+                clusterId,
+                controller,
+                imageVersion,
+                featureLevel,
+                brokers,
+                topics,
+                partitions,
+                leaderlessPartitions,
+                0,
+                controllerVoters,
+                answeredBy,
+                mesh);
+    }
+
     /**
      * Another broker in the liveness mesh.
      *

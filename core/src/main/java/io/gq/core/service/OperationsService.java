@@ -44,7 +44,13 @@ public interface OperationsService {
             long bytes,
             long localBytes,
             long remoteBytes,
-            @Nullable String transactionalId) {}
+            @Nullable String transactionalId) {
+
+        /** Describes a replica without an open transaction, whose records are all on its disk. */
+        public Log(int partition, long startOffset, long endOffset, long bytes) {
+            this(partition, startOffset, endOffset, endOffset, bytes, bytes, 0, null);
+        }
+    }
 
     /** The setting {@code cluster_name}, which is public like the metrics that carry it. */
     String clusterName();

@@ -8,4 +8,13 @@ package io.gq.core.service;
  * @param partitions the same bytes, by the partition they are for
  * @param fetch answers made and not written out yet
  */
-public record ProcessBudgets(ByteBudget produce, PartitionBudgets partitions, ByteBudget fetch) {}
+public record ProcessBudgets(ByteBudget produce, PartitionBudgets partitions, ByteBudget fetch) {
+
+    /** @param partitionBytesMax of each partition's produce bytes */
+    public static ProcessBudgets limited(long produceBytesMax, long partitionBytesMax, long fetchBytesMax) {
+        return new ProcessBudgets(
+                new ByteBudget(produceBytesMax),
+                new PartitionBudgets(partitionBytesMax),
+                new ByteBudget(fetchBytesMax));
+    }
+}

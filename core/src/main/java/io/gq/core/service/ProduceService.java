@@ -29,5 +29,11 @@ public interface ProduceService {
             long logAppendTimeMs,
             long logStartOffset,
             boolean duplicate,
-            List<Integer> known) {}
+            List<Integer> known) {
+
+        /** Describes a batch without known records. */
+        public Produced(long baseOffset, long term, long logAppendTimeMs, long logStartOffset, boolean duplicate) {
+            this(baseOffset, term, logAppendTimeMs, logStartOffset, duplicate, List.of());
+        }
+    }
 }

@@ -106,7 +106,19 @@ public interface QueueService {
             Job.@Nullable State state,
             int max,
             Map<Integer, Long> fromOffsets,
-            boolean newestFirst) {}
+            boolean newestFirst) {
+
+        /** Lists the oldest jobs first. */
+        public JobQuery(
+                List<String> ids,
+                @Nullable String key,
+                boolean payloads,
+                Job.@Nullable State state,
+                int max,
+                Map<Integer, Long> fromOffsets) {
+            this(ids, key, payloads, state, max, fromOffsets, false);
+        }
+    }
 
     /**
      * @param partitions the requested partitions that this broker leads

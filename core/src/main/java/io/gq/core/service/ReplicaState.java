@@ -24,6 +24,21 @@ public record ReplicaState(
         String error,
         @Nullable TierState tier) {
 
+    /** Describes a replica that is not tiered. */
+    public ReplicaState(
+            int node,
+            String role,
+            int follows,
+            long term,
+            long lastIndex,
+            long logStartOffset,
+            long highWatermark,
+            long bytes,
+            boolean diskFull,
+            String error) {
+        this(node, role, follows, term, lastIndex, logStartOffset, highWatermark, bytes, diskFull, error, null);
+    }
+
     /** The size of the partition, including the records that are only in the object store. */
     public long totalBytes() {
         return tier == null ? bytes : tier.totalBytes();

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RouteService {
 
+    /** The most records that {@link #preview} evaluates. */
+    int PREVIEW_RECORDS_MAX = 1_000;
+
     /**
      * Creates a route, and its dead-letter topic if that is missing. Completes once every source partition has started the route. A
      * retry fails with ROUTE_EXISTS.
@@ -66,7 +69,21 @@ public interface RouteService {
             List<String> targets,
             boolean unparsable,
             String rejection,
-            List<String> mismatches) {}
+            List<String> mismatches) {
+
+        /** Describes a record without the reasons for mismatches. */
+        public Sample(
+                int partition,
+                long offset,
+                long timestampMs,
+                @Nullable String key,
+                @Nullable String value,
+                List<String> targets,
+                boolean unparsable,
+                String rejection) {
+            this(partition, offset, timestampMs, key, value, targets, unparsable, rejection, List.of());
+        }
+    }
 
     record NewRoute(String name, String source, RouteDefinition definition, boolean fromStart) {
         public NewRoute {

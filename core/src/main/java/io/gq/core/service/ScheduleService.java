@@ -81,7 +81,20 @@ public interface ScheduleService {
             String jobId,
             String jobType,
             Status status,
-            String afterBatch) {}
+            String afterBatch) {
+
+        /** Describes a record that is not paused, has not fired and waits for no batch. */
+        public Listed(
+                Position position,
+                @Nullable ByteBuffer key,
+                @Nullable ByteBuffer value,
+                Optional<Repeat> repeat,
+                String name,
+                String jobId,
+                String jobType) {
+            this(position, key, value, repeat, name, jobId, jobType, Status.NONE, "");
+        }
+    }
 
     /** One page of the {@code waiting} records in {@code partitions}. */
     record Page(List<Integer> partitions, long waiting, List<Listed> records, boolean more) {}
@@ -126,6 +139,12 @@ public interface ScheduleService {
      */
     CompletableFuture<Saved> put(
             Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch, boolean skipIfOpen);
+
+    /** Creates or replaces a named schedule that skips no firing. */
+    default CompletableFuture<Saved> put(
+            Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch) {
+        return put(principal, topic, name, partition, batch, false);
+    }
 
     /** Returns the named schedules from a name on, inclusive, sorted by name. Only the leader of partition 0 serves it. */
     CompletableFuture<List<Listed>> named(Principal principal, TopicSpec topic, String fromName, int max);

@@ -37,6 +37,33 @@ public record TopicDescription(
         annotations = Map.copyOf(annotations);
     }
 
+    /** Describes a topic without annotations. */
+    public TopicDescription(
+            TopicId id,
+            String name,
+            Map<String, String> config,
+            Map<String, String> overrides,
+            List<Partition> partitions,
+            boolean loading,
+            String source) {
+        this(id, name, config, overrides, partitions, loading, source, Map.of());
+    }
+
+    /** Describes an open topic. */
+    public TopicDescription(
+            TopicId id,
+            String name,
+            Map<String, String> config,
+            Map<String, String> overrides,
+            List<Partition> partitions) {
+        this(id, name, config, overrides, partitions, false, "", Map.of());
+    }
+
+    /** Describes an open topic without settings of its own. */
+    public TopicDescription(TopicId id, String name, Map<String, String> config, List<Partition> partitions) {
+        this(id, name, config, Map.of(), partitions, false, "", Map.of());
+    }
+
     /**
      * @param group its Raft group
      * @param leader null if none is known
@@ -55,6 +82,17 @@ public record TopicDescription(
             boolean starting) {
         public Partition {
             replicas = List.copyOf(replicas);
+        }
+
+        /** Describes a partition that is not starting. */
+        public Partition(
+                int partition,
+                GroupId group,
+                @Nullable NodeId leader,
+                long leaderTerm,
+                List<NodeId> replicas,
+                @Nullable BrokerException error) {
+            this(partition, group, leader, leaderTerm, replicas, error, false);
         }
     }
 }

@@ -24,6 +24,11 @@ public interface SourceCluster extends AutoCloseable {
          * @param timeout the limit of each call, including the wait for the first response
          */
         SourceCluster connect(String bootstrap, Map<String, String> properties, List<Path> jars, Duration timeout);
+
+        /** Connects without further libraries. */
+        default SourceCluster connect(String bootstrap, Map<String, String> properties, Duration timeout) {
+            return connect(bootstrap, properties, List.of(), timeout);
+        }
     }
 
     /**
@@ -36,6 +41,15 @@ public interface SourceCluster extends AutoCloseable {
         public Topic {
             settings = Map.copyOf(settings);
             notes = List.copyOf(notes);
+        }
+
+        /** Describes a topic whose number of replicas is unknown, and reported as 0. */
+        public Topic(String name, String id, int partitions, Map<String, String> settings, List<String> notes) {
+            this(name, id, partitions, 0, settings, notes);
+        }
+
+        public boolean compacted() {
+            return settings.getOrDefault("cleanup_policy", "").contains("compact");
         }
     }
 

@@ -61,6 +61,7 @@ class HostileBatchTest {
             assertRefused(ErrorCode.CORRUPT_BATCH, () -> RecordBatches.checkProduced(cut, SIZE_MAX));
             assertThatThrownBy(() -> open(cut, RecordLimits.DEFAULT)).isInstanceOf(CorruptBatchException.class);
             assertThat(RecordBatches.in(cut)).isEmpty();
+            assertThat(RecordBatches.validBytes(cut, SIZE_MAX)).isZero();
         }
     }
 

@@ -35,12 +35,7 @@ class LoadedBatchesTest {
 
         ByteBuffer loaded = LoadedBatches.contiguous(batches, 0, far + 9, SIZE_MAX);
 
-        int validBytes = 0;
-        for (RecordBatch batch : RecordBatches.in(loaded)) {
-            batch.validate(SIZE_MAX);
-            validBytes += batch.sizeInBytes();
-        }
-        assertThat(validBytes).isEqualTo(loaded.remaining());
+        assertThat(RecordBatches.validBytes(loaded, SIZE_MAX)).isEqualTo(loaded.remaining());
         assertThat(RecordBatches.in(loaded))
                 .extracting(batch -> batch.baseOffset() + "+" + batch.recordsCount() + ".." + batch.nextOffset())
                 .containsExactly(

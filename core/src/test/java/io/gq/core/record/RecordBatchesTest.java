@@ -44,6 +44,7 @@ class RecordBatchesTest {
         assertThat(offsets).isSorted().doesNotHaveDuplicates().startsWith(100L);
         assertThat(log.position()).isZero();
         assertThat(KafkaBatches.read(log)).extracting(Record::offset).isEqualTo(offsets);
+        assertThat(RecordBatches.validBytes(log, SIZE_MAX)).isEqualTo(log.limit());
     }
 
     @Test
@@ -54,15 +55,28 @@ class RecordBatchesTest {
             ByteBuffer cut = log.slice(0, limit);
 
             assertThat(RecordBatches.in(cut)).hasSize(2);
+            assertThat(RecordBatches.validBytes(cut, SIZE_MAX)).isEqualTo(lastAt);
         }
     }
 
     @Test
-    void shouldFindBatchesByTheirLengthsWhenOneIsCorrupt() {
+    void shouldFindTheValidPartWhenTheRestWasNeverWritten() {
+        ByteBuffer log = log(3);
+        ByteBuffer preallocated =
+                ByteBuffer.allocate(log.limit() + 500).put(log.duplicate()).rewind();
+
+        assertThat(RecordBatches.validBytes(preallocated, SIZE_MAX)).isEqualTo(log.limit());
+        assertThat(RecordBatches.validBytes(preallocated.position(size(log, 0)), SIZE_MAX))
+                .isEqualTo(log.limit() - size(log, 0));
+    }
+
+    @Test
+    void shouldFindTheValidPartWhenABatchIsDamaged() {
         ByteBuffer log = log(3);
         int secondAt = size(log, 0);
         log.put(secondAt + 70, (byte) (log.get(secondAt + 70) + 1));
 
+        assertThat(RecordBatches.validBytes(log, SIZE_MAX)).isEqualTo(secondAt);
         assertThat(RecordBatches.in(log)).hasSize(3);
     }
 

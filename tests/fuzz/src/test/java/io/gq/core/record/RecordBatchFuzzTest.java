@@ -104,7 +104,7 @@ public final class RecordBatchFuzzTest {
     void several(byte[] data) throws Exception {
         ByteBuffer bytes = ByteBuffer.wrap(data);
         Bounded.check(1 << 20, () -> {
-            int valid = validBytes(bytes, BATCH_BYTES_MAX);
+            int valid = RecordBatches.validBytes(bytes, BATCH_BYTES_MAX);
             assertThat(valid).isBetween(0, data.length);
             try {
                 int end = 0;
@@ -116,20 +116,5 @@ public final class RecordBatchFuzzTest {
                 assertThat(valid).isLessThan(data.length);
             }
         });
-    }
-
-    /** Returns the length of the valid batches at the start of the buffer. */
-    private static int validBytes(ByteBuffer buffer, int sizeMax) {
-        int at = buffer.position();
-        while (at < buffer.limit()) {
-            RecordBatch batch = RecordBatch.at(buffer, at);
-            try {
-                batch.validate(sizeMax);
-            } catch (CorruptBatchException e) {
-                break;
-            }
-            at += batch.sizeInBytes();
-        }
-        return at - buffer.position();
     }
 }
