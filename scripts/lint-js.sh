@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checks the format, lint rules and types of all JavaScript and TypeScript, and that the console's library bundle is current.
+# Checks the format, lint rules and types of all JavaScript and TypeScript, that the console's library bundle is current, and that the
+# Node.js package keeps its released API.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 case ${1:-} in
@@ -11,3 +12,4 @@ cd "$GQ_ROOT"
 install_node_modules
 [ $# -eq 0 ] || npm run --silent format
 npm run --silent lint
+scripts/check-released.sh node

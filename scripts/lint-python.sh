@@ -8,7 +8,7 @@ usage() {
   cat <<'U'
 usage: lint-python.sh [--fix]
 
-Checks the format, lint rules and types of all Python files. The first run installs Ruff and mypy with micromamba.
+Checks the format, lint rules and types of all Python files, and that the package keeps its released API. The first run installs Ruff and mypy with micromamba.
 
   --fix   Format the files and apply Ruff's safe fixes first.
 U
@@ -31,4 +31,5 @@ status=0
 on_all "$tools/ruff" format --check || status=1
 on_all "$tools/ruff" check || status=1
 on_all "$tools/mypy" || status=1
+scripts/check-released.sh python || status=1
 exit "$status"

@@ -3,9 +3,6 @@ package io.gq.arch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaMember;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import io.gq.controller.topic.TopicSetting;
 import io.gq.core.ErrorCode;
 import java.io.IOException;
@@ -33,21 +30,7 @@ class ReleasedTest {
 
     @Test
     void shouldKeepPublicMembersOfTheSdk() throws IOException {
-        NavigableSet<String> members = new TreeSet<>();
-        Deque<JavaClass> types =
-                new ArrayDeque<>(Code.MAIN.stream().filter(ReleasedTest::inSdk).toList());
-        while (!types.isEmpty()) {
-            JavaClass type = types.remove();
-            if (members.add(type.getName())) {
-                type.getMembers().stream().filter(ReleasedTest::visible).forEach(member -> {
-                    members.add(member.getFullName());
-                    member.getAllInvolvedRawTypes().stream()
-                            .filter(involved -> involved.getPackageName().startsWith("io.gq.core"))
-                            .forEach(types::add);
-                });
-            }
-        }
-        assertKept("sdk", members);
+        assertKept("sdk", SdkSurface.list());
     }
 
     @Test
@@ -70,8 +53,16 @@ class ReleasedTest {
         assertKept("metrics", MetricSurface.list());
     }
 
+    @Test
+    void shouldKeepValuesOfTheChart() throws IOException {
+        assertKept("chart", ChartSurface.list());
+    }
+
     static Stream<Arguments> removals() throws IOException {
         return Stream.of(
+                Arguments.of("sdk", "io.gq.core.record.RecordBatches.validBytes(", SdkSurface.list()),
+                Arguments.of("chart", "external.kafka.nodePortBase", ChartSurface.list()),
+                Arguments.of("chart", "image.pullPolicy = \"Never\"", ChartSurface.list()),
                 Arguments.of("protocol", "gq.v1.CreateQueueRequest.name ", ProtocolSurface.list()),
                 Arguments.of("commands", "gq jobs dead", CommandSurface.list()), // "gq dead" has the same options
                 Arguments.of("rest", "GET /topics/{topic} ", RestSurface.list()),
@@ -110,18 +101,6 @@ class ReleasedTest {
                 .map(code -> "error " + code.label() + " " + code.name() + " " + code.kind())
                 .forEach(settings::add);
         assertKept("settings", settings);
-    }
-
-    private static boolean inSdk(JavaClass type) {
-        return type.getModifiers().contains(JavaModifier.PUBLIC)
-                && type.getPackageName().startsWith("io.gq.client")
-                && !type.getPackageName().contains(".internal");
-    }
-
-    private static boolean visible(JavaMember member) {
-        return (member.getModifiers().contains(JavaModifier.PUBLIC)
-                        || member.getModifiers().contains(JavaModifier.PROTECTED))
-                && !member.getModifiers().contains(JavaModifier.SYNTHETIC);
     }
 
     private static void assertKept(String list, NavigableSet<String> present) throws IOException {
