@@ -6,12 +6,18 @@ import ts from 'typescript';
 
 const sources = resolve(process.argv[2] ?? '');
 const entry = join(sources, 'index.ts');
-const program = ts.createProgram([entry], { strict: true, target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.Preserve });
+const program = ts.createProgram([entry], {
+  strict: true,
+  target: ts.ScriptTarget.ES2023,
+  module: ts.ModuleKind.Preserve,
+});
 const checker = program.getTypeChecker();
 const index = program.getSourceFile(entry);
 const module = index && checker.getSymbolAtLocation(index);
 if (!module) throw new Error(`${entry} is not a module.`);
-const exported = new Map(checker.getExportsOfModule(module).map((alias) => [checker.getAliasedSymbol(alias), alias.name]));
+const exported = new Map(
+  checker.getExportsOfModule(module).map((alias) => [checker.getAliasedSymbol(alias), alias.name]),
+);
 
 /** @param {ts.Node | undefined} node */
 const isOwn = (node) => node?.getSourceFile().fileName.startsWith(sources) ?? false;
@@ -82,7 +88,8 @@ function describeMembers(path, type, outer) {
       }
       describeUse(place, checker.getTypeOfSymbol(parameter), outer);
     });
-    if (signature.declaration?.kind !== ts.SyntaxKind.Constructor) describeUse(`${path}()`, signature.getReturnType(), outer);
+    if (signature.declaration?.kind !== ts.SyntaxKind.Constructor)
+      describeUse(`${path}()`, signature.getReturnType(), outer);
   }
 }
 
@@ -90,7 +97,8 @@ for (const [symbol, name] of exported) {
   console.log(name);
   if (symbol.flags & ts.SymbolFlags.Type) {
     const type = checker.getDeclaredTypeOfSymbol(symbol);
-    for (const base of type.getBaseTypes() ?? []) if (symbol.flags & ts.SymbolFlags.Class) console.log(`${name} extends ${base.symbol.name}`);
+    for (const base of type.getBaseTypes() ?? [])
+      if (symbol.flags & ts.SymbolFlags.Class) console.log(`${name} extends ${base.symbol.name}`);
     describe(name, type, []);
   }
   if (symbol.flags & ts.SymbolFlags.Value) describe(`value ${name}`, checker.getTypeOfSymbol(symbol), []);
