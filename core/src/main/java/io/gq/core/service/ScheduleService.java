@@ -81,7 +81,20 @@ public interface ScheduleService {
             String jobId,
             String jobType,
             Status status,
-            String afterBatch) {}
+            String afterBatch) {
+
+        /** Describes a record that is not paused, has not fired and waits for no batch. */
+        public Listed(
+                Position position,
+                @Nullable ByteBuffer key,
+                @Nullable ByteBuffer value,
+                Optional<Repeat> repeat,
+                String name,
+                String jobId,
+                String jobType) {
+            this(position, key, value, repeat, name, jobId, jobType, Status.NONE, "");
+        }
+    }
 
     /** One page of the {@code waiting} records in {@code partitions}. */
     record Page(List<Integer> partitions, long waiting, List<Listed> records, boolean more) {}
@@ -92,8 +105,18 @@ public interface ScheduleService {
     /** The offset that identifies a named schedule, and its next firing. */
     record Saved(long offset, long dueMs, boolean replaced) {}
 
-    /** A named schedule as {@link #put} took it, except for a start time. */
-    record Stored(String name, int partition, ByteBuffer batch, boolean skipIfOpen, boolean paused) {}
+    /**
+     * A named schedule as {@link #put} took it, except that its batch has no start time.
+     *
+     * @param startMs the next regular firing if a start time determines it, and otherwise 0
+     */
+    record Stored(String name, int partition, ByteBuffer batch, boolean skipIfOpen, boolean paused, long startMs) {
+
+        /** Describes a schedule without a start time. */
+        public Stored(String name, int partition, ByteBuffer batch, boolean skipIfOpen, boolean paused) {
+            this(name, partition, batch, skipIfOpen, paused, 0);
+        }
+    }
 
     CompletableFuture<Page> list(Principal principal, TopicSpec topic, Position after, int recordsMax);
 
@@ -116,6 +139,12 @@ public interface ScheduleService {
      */
     CompletableFuture<Saved> put(
             Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch, boolean skipIfOpen);
+
+    /** Creates or replaces a named schedule that skips no firing. */
+    default CompletableFuture<Saved> put(
+            Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch) {
+        return put(principal, topic, name, partition, batch, false);
+    }
 
     /** Returns the named schedules from a name on, inclusive, sorted by name. Only the leader of partition 0 serves it. */
     CompletableFuture<List<Listed>> named(Principal principal, TopicSpec topic, String fromName, int max);
