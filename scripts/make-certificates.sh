@@ -40,12 +40,16 @@ work=$(mktemp -d ./.new.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 
 quietly() { openssl "$@" 2> "$work/error" || fail "openssl $1 failed: $(cat "$work/error")"; }
-new_key=(-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes)
+# By default LibreSSL, which macOS ships, writes the curve's parameters instead of its name, and Java rejects those.
+new_key=(-config "$work/config" -sha256 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -pkeyopt ec_param_enc:named_curve -nodes)
+printf '%s\n' '[req]' distinguished_name=subject '[subject]' '[authority]' basicConstraints=critical,CA:TRUE \
+  keyUsage=critical,keyCertSign,cRLSign subjectKeyIdentifier=hash > "$work/config"
 
 if [ ! -e ca.crt ] && [ ! -e ca.key ]; then
-  quietly req -x509 "${new_key[@]}" -days 3650 -subj "/CN=gq authority $(openssl rand -hex 4)" \
-    -addext keyUsage=critical,keyCertSign,cRLSign -keyout ca.key -out ca.crt
+  quietly req -x509 "${new_key[@]}" -extensions authority -days 3650 -subj "/CN=gq authority $(openssl rand -hex 4)" -keyout ca.key -out ca.crt
   chmod 644 ca.crt
+elif [[ $(quietly x509 -in ca.crt -noout -text) == *"Field Type:"* ]]; then
+  fail "Java cannot read $1/ca.crt, because it has explicit curve parameters; delete ca.crt and ca.key, and issue all certificates again"
 fi
 
 for names in "${@:2}"; do
@@ -57,7 +61,7 @@ for names in "${@:2}"; do
   done
   printf '%s\n' "subjectAltName=$alternatives" extendedKeyUsage=serverAuth,clientAuth authorityKeyIdentifier=keyid > "$work/extensions"
   quietly req -new "${new_key[@]}" -subj "/CN=$name" -keyout "$work/key" -out "$work/request"
-  quietly x509 -req -in "$work/request" -CA ca.crt -CAkey ca.key -set_serial "0x$(openssl rand -hex 16)" -days "$days" \
+  quietly x509 -req -sha256 -in "$work/request" -CA ca.crt -CAkey ca.key -set_serial "0x$(openssl rand -hex 16)" -days "$days" \
     -extfile "$work/extensions" -out "$work/certificate"
   chmod 644 "$work/certificate"
   mv "$work/key" "$name.key"
