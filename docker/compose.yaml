@@ -13,7 +13,8 @@ x-broker: &broker
   stop_grace_period: 45s # leadership transfer takes up to 30 s
   restart: unless-stopped
   mem_limit: 2g
-  ulimits: {nofile: 1048576, nice: 25} # nice lets heartbeat threads run at a higher priority
+  # NICE_LIMIT=25 lets heartbeat threads run at a higher priority. Rootless Docker and Podman cannot raise a limit, and would not start.
+  ulimits: {nice: "${NICE_LIMIT:-0}"}
 
 x-settings: &settings
   GQ_CONTROLLERS: 1@broker1:9092,2@broker2:9092,3@broker3:9092

@@ -19,6 +19,13 @@ class DeploymentTest {
     }
 
     @Test
+    void shouldRaiseNoLimitByDefaultBecauseRootlessContainersCannot() throws IOException {
+        assertThat(read("docker/compose.yaml").findValues("ulimits"))
+                .allSatisfy(limits ->
+                        assertThat(limits).allMatch(limit -> limit.asText().endsWith(":-0}")));
+    }
+
+    @Test
     void shouldDeployTheImageOfThisVersion() throws IOException {
         assertThat(read("deploy/kubernetes/kustomization.yaml")
                         .at("/images/0/newTag")
