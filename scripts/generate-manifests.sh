@@ -31,7 +31,7 @@ render() {
   helm template gq helm/gq --kube-version 1.30.0 --show-only "templates/$2.yaml" --set "security.enabled=$1" \
     --set hostSpread=preferred --set monitoring.annotations=true |
     sed -e '/^# Source: /d' -e '1{/^---$/d;}' -e 's/image: "gq:.*"/image: gq/' -e '/^  namespace: "default"$/d' \
-      -e '/^  matchResources:$/,+1d' -e 's/gq\.default\.gq$/gq/' -e '/gq\/settings-checksum/d' -e '/^$/d'
+      -e '/^  matchResources:$/,+1d' -e 's/gq\.default\.gq$/gq/' -e '/^$/d'
 }
 
 write() { { echo "# Generated from deploy/helm/gq by scripts/generate-manifests.sh."; cat; } > "$out/$1"; }
@@ -65,7 +65,10 @@ replicas:
   - {name: gq, count: 3}
 Y
 
-overlay StatefulSet brokers | write kubernetes-secure/brokers.yaml
+# Kustomize names the ConfigMap by its checksum, so running pods keep their settings here too.
+overlay StatefulSet brokers | yq 'del(.spec.template.metadata.annotations["gq/settings"]) |
+  (.spec.template.spec.volumes[] | select(.name == "config")) |= (del(.downwardAPI) | .configMap.name = "gq-config")' |
+  write kubernetes-secure/brokers.yaml
 overlay Deployment guard | write kubernetes-secure/guard.yaml
 render true settings | yq '.data["broker.yaml"] | from_yaml | del(.http) | .listeners[].tls style = "flow"' | write kubernetes-secure/broker.yaml
 write kubernetes-secure/kustomization.yaml <<Y

@@ -18,7 +18,8 @@ Parts (default: all, or with --short the first three):
   gateway        Real brokers behind a gateway: restart, scaling and rollback under load.
   loadBalancer   Real brokers behind load balancers: restart and scaling under load, with the chart's default waits.
   nodePort       Real brokers behind node ports: restart and scaling under load.
-  operations     Real brokers: an invalid setting and its rollback under load, a backup, and a new certificate.
+  operations     Real brokers: invalid settings and a rollback under load, a backup, a new certificate and a new CA.
+  releasedChart  Real brokers upgrade from the chart of 0.4.0, beside an application of the same name.
   growth         A single real broker grows to three.
   overlay        Real brokers from deploy/kubernetes-secure, scaled with kubectl.
   upgrade        Real brokers of 0.3.0 upgrade and roll back under load. The first run builds that version with Maven.
@@ -35,7 +36,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --short) SHORT=true; shift ;;
     --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
-    manifests | chart | gateway | loadBalancer | nodePort | operations | growth | overlay | upgrade | serviceAccount | health) parts+=("$1"); shift ;;
+    manifests | chart | gateway | loadBalancer | nodePort | operations | releasedChart | growth | overlay | upgrade | serviceAccount | health) parts+=("$1"); shift ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option or part" ;;
   esac
@@ -43,7 +44,7 @@ done
 whole_number --port-offset "$OFFSET" 600 10000
 if [ ${#parts[@]} -eq 0 ]; then
   parts=(manifests chart gateway)
-  $SHORT || parts+=(loadBalancer nodePort operations growth overlay upgrade serviceAccount health)
+  $SHORT || parts+=(loadBalancer nodePort operations releasedChart growth overlay upgrade serviceAccount health)
 fi
 
 # shellcheck source=../bin/java-home.sh
@@ -58,6 +59,8 @@ fi
 . "$GQ_ROOT/tests/kubernetes/chart.sh"
 # shellcheck source=../tests/kubernetes/brokers.sh
 . "$GQ_ROOT/tests/kubernetes/brokers.sh"
+# shellcheck source=../tests/kubernetes/settings.sh
+. "$GQ_ROOT/tests/kubernetes/settings.sh"
 # shellcheck source=../tests/kubernetes/health.sh
 . "$GQ_ROOT/tests/kubernetes/health.sh"
 
@@ -69,7 +72,7 @@ PATH=$(kubernetes_tools)/bin:$PATH
 export no_proxy='*' NO_PROXY='*'
 
 WORK=$(mktemp -d)
-mkdir "$WORK/unready" "$WORK/pods"
+mkdir "$WORK/unready" "$WORK/crash" "$WORK/pods"
 logs=$(mktemp -d "$(absolute "$GQ_ROOT/target/kubernetes-check")/run.XXXX")
 say "The logs are in $logs."
 ln -s "$logs" "$WORK/logs"

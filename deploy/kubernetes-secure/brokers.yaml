@@ -8,6 +8,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: gq
+        gq/cluster: gq
       annotations:
         prometheus.io/port: "8081"
         prometheus.io/scheme: https
@@ -29,6 +30,6 @@ spec:
           startupProbe: {httpGet: {scheme: HTTPS}}
           livenessProbe: {httpGet: {scheme: HTTPS}}
       volumes:
-        - {name: tls, secret: {secretName: gq-tls, defaultMode: 288}}
+        - {name: tls, secret: {secretName: "gq-tls", defaultMode: 288}}
         - {name: config, configMap: {name: gq-config}}
-        - {name: admin, secret: {secretName: gq-admin, defaultMode: 288, optional: true}}
+        - {name: admin, secret: {secretName: "gq-admin", defaultMode: 288, optional: true}}

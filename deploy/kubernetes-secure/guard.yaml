@@ -18,4 +18,4 @@ spec:
           volumeMounts:
             - {name: tls, mountPath: /etc/gq/tls, readOnly: true}
       volumes:
-        - {name: tls, secret: {secretName: gq-tls, defaultMode: 288}}
+        - {name: tls, secret: {secretName: "gq-tls", defaultMode: 288}}

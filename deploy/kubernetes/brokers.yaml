@@ -22,6 +22,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: gq
+        gq/cluster: gq
       annotations:
         prometheus.io/port: "8081"
         prometheus.io/scheme: http
@@ -32,6 +33,7 @@ spec:
       automountServiceAccountToken: false
       securityContext:
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
         runAsGroup: 10001
         runAsNonRoot: true
         runAsUser: 10001

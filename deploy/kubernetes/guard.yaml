@@ -50,6 +50,7 @@ spec:
       automountServiceAccountToken: false
       securityContext:
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
         runAsGroup: 10001
         runAsNonRoot: true
         runAsUser: 10001

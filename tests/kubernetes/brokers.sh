@@ -129,17 +129,19 @@ check_renewal() {
   passed "a new certificate restarts the backup, and no broker"
 }
 
-crashes() { prints CrashLoopBackOff field "pod/$1" '.status.containerStatuses[0].state.waiting.reason'; }
-
-check_invalid_setting() {
-  forget_stops
-  quietly change --set settings.logging.levle=debug
-  await "gq-3 to crash" crashes gq-3
-  await "the guard to wait" guard_says "gq-2 restarts when these pods are ready: gq-3."
-  quietly helm rollback gq
-  await "the rollback" settled 3
-  prints "gq-3:2 gq-3:2" stops
-  passed "an invalid setting stops one broker, and a rollback repairs it"
+# Follows the manual's steps for replacing the CA. The secret's own ca.crt changes together with the certificate, as with cert-manager.
+check_new_authority() {
+  local pod
+  "$GQ_ROOT/scripts/make-certificates.sh" "$WORK/next-keys" unused > /dev/null
+  quietly kubectl create configmap gq-trust --from-file=bundle.pem=<(cat "$WORK"/{keys,next-keys}/ca.crt)
+  quietly change --set security.trustBundle.configMap=gq-trust,security.trustBundle.key=bundle.pem,backup.enabled=false
+  await "the restart with the bundle" settled 3
+  mv "$WORK"/next-keys/ca.{crt,key} "$WORK/keys"
+  new_tls_secret | quietly kubectl replace -f -
+  for pod in gq-{1..3}; do await "the new certificate on $pod" shows_new_certificate "$pod"; done
+  restart_container gq-2
+  quietly in_pod gq-admin create-topic rotated --replicas 3
+  passed "with a trust bundle, the brokers move to another CA"
 }
 
 voters() { in_pod gq-admin list-brokers -o json | jq '[.brokers[] | select(.voter)] | length'; }
@@ -250,8 +252,10 @@ check_operations() {
   start_load
   check_invalid_setting
   verify_load
+  check_kept_settings
   check_restore_points
   check_renewal
+  check_new_authority
   quietly helm uninstall gq
 }
 

@@ -31,6 +31,72 @@ check_accounts() {
   passed "the brokers have their own service account if they need one"
 }
 
+# Prints the settings that a broker's pod gets from these values.
+pod_settings() { render -f - --show-only templates/brokers.yaml <<< "$1" | yq '.spec.template.metadata.annotations["gq/settings"]'; }
+
+# effective <setting> <settings>: prints the value that a broker reads.
+effective() {
+  pod_settings "{security: {enabled: false}, settings: $2}" > "$WORK/broker.yaml"
+  "$GQ_ROOT/bin/gq-broker" --config "$WORK/broker.yaml" --print-config | awk -v key="$1" '$1 == key { print $2 }'
+}
+
+check_scalars() {
+  local settings
+  prints off effective http.api '{http: {api: off}}'
+  prints off effective http.api '{http.api: off}'
+  prints 107374182400 effective topics.retention_bytes '{topics: {retention_bytes: 107374182400}, kafka: {auto_create_topics: yes}}'
+  prints 1.10 effective cluster_name '{cluster_name: "1.10"}'
+  for settings in '{cluster_name: no}' '{cluster_name: 1.10}' '{peer_identities: [gq-broker, on]}' \
+    '{security: {oidc: {console: {client_id: 123456789012345678901}}}}'; do
+    rejected "Put the value in quotes" render -f - <<< "settings: $settings"
+  done
+  rejected "/env/0/value" render -f - <<< 'env: [{name: GQ_HTTP_API, value: off}]'
+  rejected "does not read as a boolean" render --set-string name=no
+  prints '!!str' yq -N eval-all '[.. | select(has("secretName")) | .secretName | tag] | unique | .[]' \
+    <(render -f "$VALUES/gateway.yaml" --set-string security.tlsSecret=1,security.adminSecret=2,external.tlsSecret=3)
+  passed "a value keeps its meaning although Helm changes its type, or is rejected"
+}
+
+# from_parent <option of helm>...: renders the chart as a dependency of the release shop.
+from_parent() { helm template shop "$WORK/shop" --kube-version 1.34.0 "$@"; }
+
+check_dependency() {
+  mkdir -p "$WORK/shop/charts"
+  cp -R "$CHART" "$WORK/shop/charts"
+  echo '{apiVersion: v2, name: shop, version: 1.0.0, dependencies: [{name: gq, version: "*", condition: gq.enabled}]}' > "$WORK/shop/Chart.yaml"
+  prints "" yq -N '.kind // ""' <(from_parent --set gq.enabled=false)
+  rejected "no effect" render --set enabled=false
+  # The selector of a StatefulSet cannot change.
+  prints StatefulSet yq -N eval-all '[select([.spec | .. | select(tag == "!!map") |
+    select(.["app.kubernetes.io/name"] == "shop" and .["gq/cluster"] != "shop")] | length > 0) | .kind] | join(" ")' \
+    <(from_parent --set gq.enabled=true -f <(yq '{"gq": .}' "$VALUES/gateway.yaml"))
+  passed "as a dependency, the chart accepts its condition and selects only brokers"
+}
+
+check_platforms() {
+  prints None yq .spec.sessionAffinity <(render --set http.type=LoadBalancer,http.sessionAffinity=None --show-only templates/http.yaml)
+  prints "fsGroupChangePolicy runAsNonRoot seccompProfile" \
+    yq -N eval-all '[.spec.template.spec.securityContext | select(. != null) | keys | .[]] | unique | join(" ")' \
+    <(render -f - <<< 'podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}')
+  passed "the values for AWS and OpenShift reach the objects"
+}
+
+# The annotations are those that cert-manager puts on its secret.
+check_reissue() {
+  enter dry-reissue
+  quietly kubectl annotate secret gq-tls cert-manager.io/issuer-name=old cert-manager.io/common-name=gq-broker
+  quietly helm install gq "$CHART" -f "$VALUES/quick.yaml" --set security.certManager.issuerRef.name=old
+  await "three brokers" settled 3
+  rejected "both CAs in security.trustBundle" change --set security.certManager.issuerRef.name=new
+  rejected "settings.peer_identities: [gq-broker, renamed]" change --set security.peerIdentity=renamed
+  quietly change --set 'security.trustBundle.secret=authorities,settings.peer_identities={gq-broker,renamed}'
+  quietly kubectl delete pods gq-{1..3}
+  await "the restart" settled 3
+  quietly change --set security.certManager.issuerRef.name=new,security.peerIdentity=renamed
+  quietly helm uninstall gq
+  passed "cert-manager gets another issuer or name only once the running brokers accept it"
+}
+
 founders_zones() {
   kubectl get pods gq-1 gq-2 gq-3 -o json | jq -r '[.items[].metadata.labels["topology.kubernetes.io/zone"]] | sort | join(" ")'
 }
@@ -65,5 +131,9 @@ check_chart() {
   local mode
   check_values
   check_accounts
+  check_scalars
+  check_dependency
+  check_platforms
+  check_reissue
   for mode in default insecure loadBalancer nodePort gateway; do check_mode "$mode"; done
 }

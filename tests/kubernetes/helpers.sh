@@ -4,6 +4,8 @@
 CHART=$GQ_ROOT/deploy/helm/gq
 # shellcheck disable=SC2034  # used by the parts
 VALUES=$GQ_ROOT/tests/kubernetes/values
+# The value "name" of the installation.
+NAME=gq
 
 passed() { say "ok ($SECONDS s): $*"; }
 
@@ -52,9 +54,16 @@ render() { helm template gq "$CHART" --kube-version 1.34.0 "$@"; }
 change() { helm upgrade gq "$CHART" --reuse-values "$@"; }
 field() { kubectl get "$1" -o "jsonpath={$2}"; }
 
+# unpack <commit> <folder>: extracts that commit's deploy folder.
+unpack() {
+  git -C "$GQ_ROOT" cat-file -e "$1" 2> /dev/null || quietly git -C "$GQ_ROOT" fetch --depth 1 origin "$1"
+  mkdir -p "$2"
+  git -C "$GQ_ROOT" archive "$1:deploy" | tar -x -C "$2"
+}
+
 # settled <count>: whether that many brokers exist, all of them up to date and ready.
 settled() {
-  kubectl get statefulset gq -o json | jq -e --argjson count "$1" '.metadata.generation == .status.observedGeneration and
+  kubectl get statefulset "$NAME" -o json | jq -e --argjson count "$1" '.metadata.generation == .status.observedGeneration and
     ([.status | .replicas, .updatedReplicas, .readyReplicas] | all(. == $count))'
 }
 
@@ -63,7 +72,7 @@ stops() { sed -n "s/^$NAMESPACE \(.*\) /\1:/p" "$WORK/stops" | xargs; }
 forget_stops() { : > "$WORK/stops"; }
 
 # guard_says <text>: whether a guard has logged it.
-guard_says() { grep -qF -- "$1" "$WORK/logs/$NAMESPACE".gq-guard-*.log; }
+guard_says() { grep -qF -- "$1" "$WORK/logs/$NAMESPACE.$NAME"-guard-*.log; }
 
 # in_pod <gq or gq-admin> <argument>...: runs it with the environment of the pod gq-1.
 # shellcheck source=/dev/null

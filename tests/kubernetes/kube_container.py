@@ -40,14 +40,14 @@ class Container:
         (self._work / "pods" / f"{self._name}.env").write_text(
             "".join(f"export {name}={shlex.quote(value)}\n" for name, value in env.items())
         )
-        if self._spec["name"] == "broker":
+        if "subdomain" in self._pod["spec"] and self._spec["name"] == "broker":
             env |= self._broker_overrides(env)
         with (self._work / "logs" / f"{self._name}.log").open("ab") as log:
             return subprocess.Popen(command, env=env, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
-    def update_secrets(self) -> None:
+    def update_volumes(self) -> None:
         for volume, path in self._mounts():
-            if "secret" in volume:
+            if "secret" in volume or "configMap" in volume:
                 self._mount(volume, path)
 
     def is_alive(self) -> bool:
@@ -77,8 +77,8 @@ class Container:
         return env | {name: os.environ[name] for name in ("PATH", "JAVA_HOME") if name in os.environ}
 
     def _field(self, path: str) -> str:
-        if label := re.fullmatch(r"metadata\.labels\['(.*)'\]", path):
-            return str(self._pod["metadata"]["labels"].get(label[1], ""))
+        if entry := re.fullmatch(r"metadata\.(labels|annotations)\['(.*)'\]", path):
+            return str(self._pod["metadata"][entry[1]].get(entry[2], ""))
         section, name = path.split(".")
         return str(self._pod[section][name])
 
@@ -124,18 +124,25 @@ class Container:
 
     def _files(self, source: Object) -> dict[str, str]:
         if "configMap" in source:
-            data = self._api.call("GET", f"{self._objects}/configmaps/{source['configMap']['name']}")["data"]
-            return {name: self._localize(text) for name, text in data.items()}
+            # A deleted ConfigMap leaves the mounted files as they are.
+            data = self._api.call("GET", f"{self._objects}/configmaps/{source['configMap']['name']}").get("data", {})
+            return {name: self._localize(text) for name, text in selected(data, source["configMap"]).items()}
         if "secret" in source:
             secret = self._api.call("GET", f"{self._objects}/secrets/{source['secret']['secretName']}")
             data = secret.get("data", {}) if source["secret"].get("optional") else secret["data"]
-            return {name: base64.b64decode(text).decode() for name, text in data.items()}
+            return {name: base64.b64decode(text).decode() for name, text in selected(data, source["secret"]).items()}
         if "serviceAccountToken" in source:
             account = self._pod["spec"]["serviceAccountName"]
             token = self._api.call("POST", f"{self._objects}/serviceaccounts/{account}/token", {"spec": {}})
             return {source["serviceAccountToken"]["path"]: token["status"]["token"]}
         fields = source.get("downwardAPI", {}).get("items", [])
-        return {item["path"]: self._field(item["fieldRef"]["fieldPath"]) for item in fields}
+        return {item["path"]: self._localize(self._field(item["fieldRef"]["fieldPath"])) for item in fields}
+
+
+def selected(data: dict[str, str], source: Object) -> dict[str, str]:
+    if "items" not in source:
+        return data
+    return {item["path"]: data[item["key"]] for item in source["items"] if item["key"] in data}
 
 
 def expand(text: str, env: dict[str, str]) -> str:

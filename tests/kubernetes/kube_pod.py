@@ -17,9 +17,10 @@ SYNC_SECONDS = 10
 
 class Pod(threading.Thread):
     """In a namespace whose name starts with "real", every container runs. With "dry", none does.
-    Elsewhere only the guard and the hook do.
+    Elsewhere only the guard and the hooks do.
 
     A simulated pod is ready unless the file unready/NAMESPACE.POD exists.
+    Creating the file crash/NAMESPACE.POD kills a real container once.
     """
 
     def __init__(self, api: Api, work: Path, pod: Object, address: str) -> None:
@@ -28,11 +29,13 @@ class Pod(threading.Thread):
         self._api, self._work, self._pod = api, work, pod
         self._container = pod["spec"]["containers"][0]
         self._process: subprocess.Popen[bytes] | None = None
-        self._reported: tuple[str, bool] | None = None
+        self._reported: tuple[str, bool, bool] | None = None
         namespace, name = pod["metadata"]["namespace"], pod["metadata"]["name"]
         self._path = f"/api/v1/namespaces/{namespace}/pods/{name}"
         self._unready = work / "unready" / f"{namespace}.{name}"
-        tool = self._container["name"] in ("guard", "check-scale")
+        self._crash = work / "crash" / f"{namespace}.{name}"
+        self._restarts = 0
+        tool = self._container["name"] == "guard" or pod["spec"]["restartPolicy"] == "Never"
         self._real = namespace.startswith("real") or (tool and not namespace.startswith("dry"))
         node = api.call("GET", f"/api/v1/nodes/{pod['spec']['nodeName']}")
         pod["status"] = {"podIP": address, "hostIP": node["status"]["addresses"][0]["address"]}
@@ -47,6 +50,7 @@ class Pod(threading.Thread):
                 elif not self.stopping.is_set():
                     self._report("Running", {"waiting": {"reason": "CrashLoopBackOff"}}, False)
                     self.stopping.wait(10)
+                    self._restarts += 1
         finally:
             self._stop_process()
         self._api.call(
@@ -60,7 +64,7 @@ class Pod(threading.Thread):
 
     def _simulate(self) -> int:
         while self._pod["spec"]["restartPolicy"] != "Never" and not self.stopping.wait(0.1):
-            self._report("Running", {"running": {}}, not self._unready.exists())
+            self._report("Running", {"running": {}}, not self._unready.exists(), started=True)
         return 0
 
     def _run_once(self) -> int:
@@ -75,12 +79,17 @@ class Pod(threading.Thread):
         synced = time.monotonic()
         probe = self._container.get("readinessProbe", {"failureThreshold": 1})
         failures = probe["failureThreshold"]
+        started = "startupProbe" not in self._container
         while self._process.poll() is None and not self.stopping.is_set():
+            started = started or self._probe(self._container["startupProbe"]["httpGet"])
             failures = 0 if "httpGet" not in probe or self._probe(probe["httpGet"]) else failures + 1
-            self._report("Running", {"running": {}}, failures < probe["failureThreshold"])
+            self._report("Running", {"running": {}}, failures < probe["failureThreshold"], started)
+            if self._crash.exists():
+                self._crash.unlink()
+                self._process.kill()
             if time.monotonic() > synced + SYNC_SECONDS:
                 synced = time.monotonic()
-                container.update_secrets()
+                container.update_volumes()
                 if not container.is_alive():
                     self._stop_process()
             self.stopping.wait(0.5)
@@ -110,16 +119,18 @@ class Pod(threading.Thread):
             except subprocess.TimeoutExpired:
                 self._process.kill()
 
-    def _report(self, phase: str, state: Object, ready: bool) -> None:
-        if self._reported == (phase + str(state), ready):
+    def _report(self, phase: str, state: Object, ready: bool, started: bool = False) -> None:
+        if self._reported == (phase + str(state), ready, started):
             return
-        self._reported = (phase + str(state), ready)
+        self._reported = (phase + str(state), ready, started)
         now = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-        container = {"name": self._container["name"], "state": state, "ready": ready}
+        container = {"name": self._container["name"], "state": state, "ready": ready, "started": started}
         status = self._pod["status"] | {
             "phase": phase,
             "conditions": [{"type": "Ready", "status": str(ready), "lastTransitionTime": now}],
-            "containerStatuses": [container | {"restartCount": 0, "image": self._container["image"], "imageID": ""}],
+            "containerStatuses": [
+                container | {"restartCount": self._restarts, "image": self._container["image"], "imageID": ""}
+            ],
         }
         self._api.call(
             "PATCH", f"{self._path}/status", {"metadata": {"uid": self._pod["metadata"]["uid"]}, "status": status}

@@ -6,9 +6,8 @@ FAULTY_RELEASE=2bf32aeab3e3760c5dfd559b7f681da87f19860d
 # Unpacks the old manifests, and overlays today's with a short minReadySeconds.
 prepare_manifests() {
   rm -rf "$WORK/old" "$WORK/new"
-  mkdir "$WORK/old" "$WORK/new"
-  git -C "$GQ_ROOT" cat-file -e "$FAULTY_RELEASE" 2> /dev/null || quietly git -C "$GQ_ROOT" fetch --depth 1 origin "$FAULTY_RELEASE"
-  git -C "$GQ_ROOT" archive "$FAULTY_RELEASE:deploy" | tar -x -C "$WORK/old"
+  mkdir "$WORK/new"
+  unpack "$FAULTY_RELEASE" "$WORK/old"
   cp -R "$GQ_ROOT"/deploy/kubernetes* "$WORK/new"
   yq -i '.spec.minReadySeconds = 1' "$WORK/new/kubernetes/brokers.yaml"
 }

@@ -1,4 +1,5 @@
 # Every value with its default. docs/operate/kubernetes.md explains how to use them.
+# As a dependency, the chart also accepts "enabled", for the parent chart's condition.
 
 # Name of the StatefulSet, and prefix of the other objects. If empty, the release's name is used. It cannot change later.
 name: ""
@@ -15,19 +16,24 @@ image:
   pullSecrets: []
 
 # Broker settings, as in configs/broker.yaml. A change restarts the brokers one at a time.
+# Quote text that looks like a number or a boolean, such as "007" or "no".
 settings: {}
+# Fails a Helm upgrade or rollback whose settings the new image rejects, before anything changes.
+settingsHook: true
 
 security:
   # TLS on every listener, and enforced mode. If false, anyone on the network can read, write and delete data.
   enabled: true
   # Secret with tls.crt, tls.key (PKCS#8) and ca.crt. If empty, NAME-tls is used.
   tlsSecret: ""
-  # Common name of that certificate. Any certificate from the same CA with this name has a superuser's rights.
+  # A ConfigMap or a secret with the trusted CAs, in place of that secret's ca.crt. Replacing the CA needs it.
+  trustBundle: {configMap: "", secret: "", key: ca.crt}
+  # Common name of the brokers' certificate. Any certificate from the same CA with this name has a superuser's rights.
   peerIdentity: gq-broker
   # Secret whose key "password" is the password of the first superuser, admin. If empty, NAME-admin is used.
   adminSecret: ""
   certManager:
-    # With a name, cert-manager fills tlsSecret. The issuer must supply ca.crt, as CA and Vault issuers do.
+    # With a name, cert-manager fills tlsSecret. Without trustBundle, the issuer must supply ca.crt, as CA and Vault issuers do.
     issuerRef: {name: "", kind: Issuer, group: cert-manager.io}
     # Added to the names that the chart derives.
     dnsNames: []
@@ -97,6 +103,8 @@ external:
 # The Service NAME-http, for the console and the REST API.
 http:
   type: ClusterIP
+  # ClientIP keeps a browser on the broker that holds its console session. Use None if the load balancer rejects it, as on AWS.
+  sessionAffinity: ClientIP
   annotations: {}
   # Further host names by which it is addressed, such as that of an Ingress.
   hosts: []
@@ -167,9 +175,12 @@ serviceAccountAnnotations: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
+  # Otherwise the kubelet visits every file of the volume whenever a pod starts.
+  fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}

@@ -62,3 +62,58 @@ labels:
 {{- else }}{{ semverCompare ">=1.35.0-0" .Capabilities.KubeVersion.Version | ternary "podLabel" "node" }}
 {{- end }}
 {{- end }}
+
+{{/*
+The brokers' current pods, as a JSON array with the labels, annotations and volumes of each.
+It is empty if the chart is rendered without access to the cluster.
+*/}}
+{{- define "gq.currentPods" -}}
+{{- $name := include "gq.name" . }}
+{{- $pods := list }}
+{{- range (lookup "v1" "Pod" .Release.Namespace "").items }}
+{{- $pod := dict "labels" .metadata.labels "annotations" (.metadata.annotations | default dict) "volumes" .spec.volumes }}
+{{- range .metadata.ownerReferences }}
+{{- if and (eq .kind "StatefulSet") (eq .name $name) }}{{ $pods = append $pods $pod }}{{ end }}
+{{- end }}
+{{- end }}
+{{- toJson $pods }}
+{{- end }}
+
+{{/* Not empty if the hook adds gq/cluster to the pods that lack it. The image of 0.4.0 cannot. */}}
+{{- define "gq.hookLabelsPods" -}}
+{{- if and .Values.scaling.hook (ne (include "gq.name" .) "gq") (not (hasPrefix "0.4." .Values.image.tag)) }}true{{ end }}
+{{- end }}
+
+{{/*
+The labels that select the brokers. Under any name but gq, an application's pods may have the same app.kubernetes.io/name.
+Pods of the 0.4.0 chart lack gq/cluster, and would lose their DNS names if it were required before they have it.
+*/}}
+{{- define "gq.selector" -}}
+{{- $name := include "gq.name" . }}
+{{- $labelled := false }}
+{{- if ne $name "gq" }}
+{{- $pods := include "gq.currentPods" . | fromJsonArray }}
+{{- $labelled = or $pods (include "gq.hookLabelsPods" .) }}
+{{- range $pods }}{{ if not (hasKey .labels "gq/cluster") }}{{ $labelled = false }}{{ end }}{{ end }}
+{{- end -}}
+{app.kubernetes.io/name: {{ $name }}{{ if $labelled }}, gq/cluster: {{ $name }}{{ end }}}
+{{- end }}
+
+{{/* The trusted CAs, as a key selector in JSON such as {"secret": {"name": "gq-tls", "key": "ca.crt"}}. */}}
+{{- define "gq.authorities" -}}
+{{- $bundle := .Values.security.trustBundle | default dict }}
+{{- $source := dict "secret" (dict "name" (include "gq.tlsSecret" .) "key" "ca.crt") }}
+{{- range $kind := list "configMap" "secret" }}
+{{- with get $bundle $kind }}{{ $source = dict $kind (dict "name" . "key" ($bundle.key | default "ca.crt")) }}{{ end }}
+{{- end }}
+{{- toJson $source }}
+{{- end }}
+
+{{/* Not empty if the trusted CAs have a volume of their own. */}}
+{{- define "gq.hasTrustBundle" -}}
+{{- with .Values.security.trustBundle }}{{ or .configMap .secret "" }}{{ end }}
+{{- end }}
+
+{{- define "gq.caFile" -}}
+/etc/gq/{{ include "gq.hasTrustBundle" . | empty | ternary "tls" "trust" }}/ca.crt
+{{- end }}

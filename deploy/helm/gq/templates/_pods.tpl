@@ -30,16 +30,59 @@ securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, 
 - name: GQ_BOOTSTRAP
   value: {{ include "gq.founders" (list . false) }}
 {{- if .Values.security.enabled }}
-- {name: GQ_TLS_CA, value: /etc/gq/tls/ca.crt}
+- {name: GQ_TLS_CA, value: {{ include "gq.caFile" . }}}
 - {name: GQ_TLS_CERT, value: /etc/gq/tls/tls.crt}
 - {name: GQ_TLS_KEY, value: /etc/gq/tls/tls.key}
 {{- end }}
+{{- end }}
+
+{{/* The variables that the chart gives a broker. */}}
+{{- define "gq.brokerEnv" -}}
+{{- $zoneSource := include "gq.zoneSource" . -}}
+- {name: GQ_NODE_ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
+{{ include "gq.clientEnv" . }}
+# These pods found the cluster, and further pods join through them.
+# Use full names: .gq is a public top-level domain, so a short name could resolve outside the cluster.
+- name: GQ_CONTROLLERS
+  value: {{ include "gq.founders" (list . true) | quote }}
+- {name: GQ_SCALING_REBALANCE_ON_JOIN, value: {{ quote .Values.scaling.rebalanceOnJoin }}}
+- {name: GQ_SCALING_REREPLICATE_AFTER, value: {{ .Values.scaling.rereplicateAfter }}}
+- {name: GQ_LISTENERS_KAFKA_API, value: kafka}
+- {name: GQ_LISTENERS_KAFKA_BIND, value: "0.0.0.0:19092"}
+{{- if not .Values.security.enabled }}
+- {name: GQ_INSECURE, value: "true"} # anyone on the cluster's network can read and write
+{{- end }}
+{{- if include "gq.settings" . }}
+- {name: GQ_CONFIG, value: /etc/gq/config/broker.yaml}
+{{- end }}
+{{- if $zoneSource }}
+- {name: GQ_RACK_REQUIRED, value: "true"}
+{{- end }}
+{{- if eq $zoneSource "podLabel" }}
+- {name: GQ_RACK, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
+{{- end }}
+{{- if eq .Values.external.mode "nodePort" }}
+- {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+{{- range include "gq.externalListeners" . | fromJsonArray }}
+{{- if not .host }}
+- {name: GQ_LISTENERS_EXTERNAL_{{ upper .api }}_ADVERTISED, value: "$(HOST_IP):{node_id+{{ .nodePortBase }}}"}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* A pod carries its settings in an annotation. A change of a ConfigMap would reach all running pods at once. */}}
+{{- define "gq.settingsVolume" -}}
+- {name: config, downwardAPI: {items: [{path: broker.yaml, fieldRef: {fieldPath: "metadata.annotations['gq/settings']"}}]}}
 {{- end }}
 
 {{- define "gq.clientMounts" -}}
 - {name: tmp, mountPath: /tmp} # native libraries are unpacked there
 {{- if .Values.security.enabled }}
 - {name: tls, mountPath: /etc/gq/tls, readOnly: true} # without subPath, so that a renewal reaches the pod
+{{- if include "gq.hasTrustBundle" . }}
+- {name: gq-trust, mountPath: /etc/gq/trust, readOnly: true}
+{{- end }}
 {{- end }}
 {{- end }}
 
@@ -47,7 +90,16 @@ securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, 
 {{- define "gq.clientVolumes" -}}
 - {name: tmp, emptyDir: {}}
 {{- if (first .).Values.security.enabled }}
-- {name: tls, secret: {secretName: {{ include "gq.tlsSecret" (first .) }}, defaultMode: 288{{ if last . }}, optional: true{{ end }}}}
+- {name: tls, secret: {secretName: {{ include "gq.tlsSecret" (first .) | quote }}, defaultMode: 288{{ if last . }}, optional: true{{ end }}}}
+{{- if include "gq.hasTrustBundle" (first .) }}
+{{- range $kind, $source := include "gq.authorities" (first .) | fromJson }}
+- name: gq-trust
+  {{ $kind }}:
+    {{ eq $kind "secret" | ternary "secretName" "name" }}: {{ quote $source.name }}
+    items: [{key: {{ quote $source.key }}, path: ca.crt}]
+    optional: {{ last $ }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -1,7 +1,26 @@
 {{/* broker.yaml, or nothing if it would be empty. */}}
 {{- define "gq.settings" -}}
 {{- $settings := include "gq.derivedSettings" . | fromYaml }}
-{{- with mergeOverwrite $settings (deepCopy .Values.settings) }}{{ toYaml . }}{{ end }}
+{{- $settings = mergeOverwrite $settings (deepCopy .Values.settings) }}
+{{- /* Helm reads an unquoted off as false. */}}
+{{- if eq (get ($settings.http | default dict) "api" | toString) "false" }}{{ $_ := set $settings.http "api" "off" }}{{ end }}
+{{- if eq (get $settings "http.api" | toString) "false" }}{{ $_ := set $settings "http.api" "off" }}{{ end }}
+{{- with $settings }}{{ toYaml . }}{{ end }}
+{{- end }}
+
+{{/* The settings by their full names, as a JSON object. Takes a map of settings and the prefix of its keys. */}}
+{{- define "gq.flatSettings" -}}
+{{- $flat := dict }}
+{{- range $key, $value := first . }}
+{{- if kindIs "map" $value }}
+{{- range $name, $leaf := include "gq.flatSettings" (list $value (print (last $) $key ".")) | fromJson }}
+{{- $_ := set $flat $name $leaf }}
+{{- end }}
+{{- else }}
+{{- $_ := set $flat (print (last $) $key) $value }}
+{{- end }}
+{{- end }}
+{{- toJson $flat }}
 {{- end }}
 
 {{- define "gq.derivedSettings" -}}
@@ -11,7 +30,7 @@ http:
 {{- end }}
 {{- if .Values.security.enabled }}
 {{- $certificate := "cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key" }}
-{{- $authority := "ca_file: /etc/gq/tls/ca.crt" }}
+{{- $authority := print "ca_file: " (include "gq.caFile" .) }}
 peer_identities: [{{ quote .Values.security.peerIdentity }}]
 security:
   mode: enforced

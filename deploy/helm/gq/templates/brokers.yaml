@@ -3,10 +3,11 @@
 {{- $settings := include "gq.settings" . }}
 {{- $zoneSource := include "gq.zoneSource" . }}
 {{- $external := include "gq.externalListeners" . | fromJsonArray }}
-{{- $selector := printf "{matchLabels: {app.kubernetes.io/name: %s}}" $name }}
+{{- $labels := include "gq.selector" . }}
+{{- $selector := printf "{matchLabels: %s}" $labels }}
 {{- $scheme := $secure | ternary "HTTPS" "HTTP" }}
 {{- $annotations := deepCopy .Values.podAnnotations }}
-{{- if $settings }}{{ $_ := set $annotations "gq/settings-checksum" (sha256sum $settings) }}{{ end }}
+{{- if $settings }}{{ $_ := set $annotations "gq/settings" $settings }}{{ end }}
 {{- if .Values.monitoring.annotations }}
 {{- $annotations = merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "8081" "prometheus.io/scheme" (lower $scheme)) }}
 {{- end }}
@@ -33,10 +34,10 @@ spec:
     rollingUpdate: null # removes the default from an existing StatefulSet, which would otherwise reject this type
   minReadySeconds: {{ .Values.minReadySeconds }}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
-  selector: {{ $selector }}
+  selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
   template:
     metadata:
-      labels: {{- merge (dict "app.kubernetes.io/name" $name) .Values.podLabels | toYaml | nindent 8 }}
+      labels: {{- merge (dict "app.kubernetes.io/name" $name "gq/cluster" $name) .Values.podLabels | toYaml | nindent 8 }}
       {{- with $annotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -68,7 +69,7 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
-            matchLabels: {app.kubernetes.io/name: {{ $name }}}
+            matchLabels: {{ $labels }}
             matchExpressions: [{key: apps.kubernetes.io/pod-index, operator: In, values: ["1", "2", "3"]}]
         {{- end }}
       {{- end }}
@@ -95,36 +96,7 @@ spec:
           command: [sh, -c, 'read -r GQ_RACK < /run/gq/zone && export GQ_RACK && exec /opt/gq/docker/entrypoint.sh']
           {{- end }}
           env:
-            - {name: GQ_NODE_ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
-            {{- include "gq.clientEnv" . | nindent 12 }}
-            # These pods found the cluster, and further pods join through them.
-            # Use full names: .gq is a public top-level domain, so a short name could resolve outside the cluster.
-            - name: GQ_CONTROLLERS
-              value: {{ include "gq.founders" (list . true) | quote }}
-            - {name: GQ_SCALING_REBALANCE_ON_JOIN, value: {{ quote .Values.scaling.rebalanceOnJoin }}}
-            - {name: GQ_SCALING_REREPLICATE_AFTER, value: {{ .Values.scaling.rereplicateAfter }}}
-            - {name: GQ_LISTENERS_KAFKA_API, value: kafka}
-            - {name: GQ_LISTENERS_KAFKA_BIND, value: "0.0.0.0:19092"}
-            {{- if not $secure }}
-            - {name: GQ_INSECURE, value: "true"} # anyone on the cluster's network can read and write
-            {{- end }}
-            {{- if $settings }}
-            - {name: GQ_CONFIG, value: /etc/gq/config/broker.yaml}
-            {{- end }}
-            {{- if $zoneSource }}
-            - {name: GQ_RACK_REQUIRED, value: "true"}
-            {{- end }}
-            {{- if eq $zoneSource "podLabel" }}
-            - {name: GQ_RACK, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
-            {{- end }}
-            {{- if eq .Values.external.mode "nodePort" }}
-            - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
-            {{- range $external }}
-            {{- if not .host }}
-            - {name: GQ_LISTENERS_EXTERNAL_{{ upper .api }}_ADVERTISED, value: "$(HOST_IP):{node_id+{{ .nodePortBase }}}"}
-            {{- end }}
-            {{- end }}
-            {{- end }}
+            {{- include "gq.brokerEnv" . | nindent 12 }}
             {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
           {{- with .Values.envFrom }}
           envFrom: {{- toYaml . | nindent 12 }}
@@ -160,13 +132,13 @@ spec:
       volumes:
         {{- include "gq.clientVolumes" (list . false) | nindent 8 }}
         {{- if $settings }}
-        - {name: config, configMap: {name: {{ $name }}-config}}
+        {{- include "gq.settingsVolume" . | nindent 8 }}
         {{- end }}
         {{- if $secure }}
-        - {name: admin, secret: {secretName: {{ .Values.security.adminSecret | default (print $name "-admin") }}, defaultMode: 288, optional: true}}
+        - {name: admin, secret: {secretName: {{ .Values.security.adminSecret | default (print $name "-admin") | quote }}, defaultMode: 288, optional: true}}
         {{- end }}
         {{- if and $external .Values.external.tlsSecret }}
-        - {name: external-tls, secret: {secretName: {{ .Values.external.tlsSecret }}, defaultMode: 288}}
+        - {name: external-tls, secret: {secretName: {{ quote .Values.external.tlsSecret }}, defaultMode: 288}}
         {{- end }}
         {{- if eq $zoneSource "node" }}
         - {name: zone, emptyDir: {}}

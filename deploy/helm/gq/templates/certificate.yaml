@@ -14,7 +14,7 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata: {{- include "gq.metadata" (list . "") | nindent 2 }}
 spec:
-  secretName: {{ include "gq.tlsSecret" . }}
+  secretName: {{ include "gq.tlsSecret" . | quote }}
   issuerRef: {{ toJson $certManager.issuerRef }}
   commonName: {{ quote .Values.security.peerIdentity }}
   dnsNames: {{- $names | compact | uniq | toYaml | nindent 4 }}

@@ -4,4 +4,4 @@ kind: PodDisruptionBudget
 metadata: {{- include "gq.metadata" (list . "") | nindent 2 }}
 spec:
   maxUnavailable: 1
-  selector: {matchLabels: {app.kubernetes.io/name: {{ include "gq.name" . }}}}
+  selector: {matchLabels: {{ include "gq.selector" . }}}

@@ -2,6 +2,7 @@
 {{- $external := .Values.external }}
 {{- $listeners := include "gq.externalListeners" . | fromJsonArray }}
 {{- if and $listeners $external.createServices }}
+{{- $selector := include "gq.selector" . | fromYaml }}
 {{- /* Node 0 stands for the bootstrap Service, which leads to any ready broker. */}}
 {{- range $node := until (add1 .Values.replicas | int) }}
 {{- $suffix := $node | empty | ternary "-bootstrap" (printf "-%d-external" $node) }}
@@ -25,7 +26,7 @@ spec:
   {{- end }}
   {{- end }}
   selector:
-    app.kubernetes.io/name: {{ $name }}
+    {{- toYaml $selector | nindent 4 }}
   {{- if $node }}
     apps.kubernetes.io/pod-index: "{{ $node }}"
   publishNotReadyAddresses: true # an unready broker may still lead healthy partitions

@@ -11,7 +11,7 @@ spec:
   {{- if ne .Values.http.type "ClusterIP" }}
   externalTrafficPolicy: Local
   {{- end }}
-  selector: {app.kubernetes.io/name: {{ include "gq.name" . }}}
-  sessionAffinity: ClientIP # a console session belongs to one broker
+  selector: {{ include "gq.selector" . }}
+  sessionAffinity: {{ .Values.http.sessionAffinity | default "ClientIP" }}
   ports:
     - {name: http, port: 8081, targetPort: http}

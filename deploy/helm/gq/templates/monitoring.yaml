@@ -5,7 +5,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata: {{- merge (dict "labels" (deepCopy .Values.monitoring.labels)) (include "gq.metadata" (list . "") | fromYaml) | toYaml | nindent 2 }}
 spec:
-  selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
+  selector: {matchLabels: {{ include "gq.selector" . }}}
   podMetricsEndpoints:
     - port: http
       path: {{ dig "http" "metrics_path" "/metrics" .Values.settings | quote }}
@@ -13,7 +13,7 @@ spec:
       {{- if .Values.security.enabled }}
       scheme: https
       tlsConfig:
-        ca: {secret: {name: {{ include "gq.tlsSecret" . }}, key: ca.crt}}
+        ca: {{ include "gq.authorities" . }}
         # Prometheus connects to pod addresses, which the brokers' shared certificate does not list.
         serverName: {{ $name }}-1.{{ include "gq.domain" . }}
       {{- end }}

@@ -1,13 +1,14 @@
 {{- if .Values.networkPolicy.enabled }}
-{{- $name := include "gq.name" . -}}
+{{- $name := include "gq.name" . }}
+{{- $selector := include "gq.selector" . -}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {{- include "gq.metadata" (list . "") | nindent 2 }}
 spec:
-  podSelector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
+  podSelector: {matchLabels: {{ $selector }}}
   policyTypes: [Ingress]
   ingress:
-    - from: [{podSelector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}}]
+    - from: [{podSelector: {matchLabels: {{ $selector }}}}]
     - ports: [{port: 9092}]
       from:
         - podSelector:

@@ -47,6 +47,6 @@ spec:
   paramRef:
     parameterNotFoundAction: Allow
     selector:
-      matchLabels: {app.kubernetes.io/name: {{ include "gq.name" . }}}
+      matchLabels: {{ include "gq.selector" . }}
       matchExpressions: [{key: apps.kubernetes.io/pod-index, operator: Exists}]
 {{- end }}

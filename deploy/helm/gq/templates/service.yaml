@@ -3,7 +3,7 @@ apiVersion: v1
 kind: Service
 metadata: {{- include "gq.metadata" (list . "") | nindent 2 }}
 spec:
-  selector: {app.kubernetes.io/name: {{ include "gq.name" . }}}
+  selector: {{ include "gq.selector" . }}
   clusterIP: None
   publishNotReadyAddresses: true
   ports:

@@ -70,13 +70,17 @@ final class Guard {
             return "Evicted the outdated pod " + evict.pod().name() + ".";
         }
         if (step instanceof Rollout.Delete delete) {
-            api.delete(delete.pod());
-            return "Deleted the outdated pod " + delete.pod().name() + ".";
+            for (BrokerPod pod : delete.pods()) {
+                api.delete(pod);
+            }
+            return "Deleted the outdated pods "
+                    + delete.pods().stream().map(BrokerPod::name).toList() + ".";
         }
         return ((Rollout.Wait) step).reason();
     }
 
     private String label(BrokerSet set) throws IOException, InterruptedException {
+        api.labelMembers(set);
         return "Brokers: "
                 + states.publish(set).brokers().stream()
                         .map(broker -> broker.node() + " " + broker.state())

@@ -86,6 +86,15 @@ final class KubernetesApi {
         change("PATCH", pod.name(), Map.of("metadata", Map.of("labels", Map.of(key, value))));
     }
 
+    /** Adds {@link BrokerPod#CLUSTER_LABEL} to the pods that lack it. */
+    void labelMembers(BrokerSet set) throws IOException, InterruptedException {
+        for (BrokerPod pod : set.pods()) {
+            if (!pod.labelled()) {
+                label(pod, BrokerPod.CLUSTER_LABEL, set.name());
+            }
+        }
+    }
+
     /** A pod's successor has the same name. */
     private static Map<String, Object> only(BrokerPod pod) {
         return Map.of("preconditions", Map.of("uid", pod.uid()));

@@ -23,6 +23,7 @@ public final class KubernetesMain {
 
               guard SET                 Restart the StatefulSet's outdated pods one at a time, and label drained brokers.
               check-scale SET REPLICAS  Fail if that replica count would stop a broker that is not drained.
+                [--label-pods]          Also add the label gq/cluster to the pods that lack it.
               zone NODE FILE            Write the zone of a Kubernetes node to a file.
             """;
 
@@ -47,8 +48,9 @@ public final class KubernetesMain {
             new Guard(api, args[1], states(api), KubernetesMain::log).run();
             return 1;
         }
-        if (command.equals("check-scale") && args.length == 3) {
-            return checkScale(api(), args[1], Integer.parseInt(args[2]));
+        boolean labelPods = args.length == 4 && args[3].equals("--label-pods");
+        if (command.equals("check-scale") && (args.length == 3 || labelPods)) {
+            return checkScale(api(), args[1], Integer.parseInt(args[2]), labelPods);
         }
         if (command.equals("zone") && args.length == 3) {
             return writeZone(api(), args[1], Path.of(args[2]));
@@ -58,9 +60,12 @@ public final class KubernetesMain {
     }
 
     /** Contacts the brokers only if the count falls, so that a cluster that is down can still be repaired. */
-    private static int checkScale(KubernetesApi api, String name, int replicas)
+    private static int checkScale(KubernetesApi api, String name, int replicas, boolean labelPods)
             throws IOException, InterruptedException {
         BrokerSet set = api.brokers(name).orElse(null);
+        if (set != null && labelPods) {
+            api.labelMembers(set);
+        }
         if (set == null || set.replicas() <= replicas) {
             System.out.println("No broker is being removed.");
             return 0;
