@@ -3,10 +3,10 @@
 
 # install_real <namespace> <name of a values file> <option of helm>...: the certificate has the names that cert-manager would put into it.
 install_real() {
-  local values=(-f "$VALUES/$2.yaml" "${@:3}")
-  enter "$1" "$(render "${values[@]}" --namespace "$1" --set replicas=5 |
+  local options=(-f "$VALUES/$2.yaml" "${@:3}")
+  enter "$1" "$(render "${options[@]}" --namespace "$1" --set replicas=5 |
     yq 'select(.kind == "Certificate") | .spec | .dnsNames + (.ipAddresses // []) | join(",")')"
-  quietly helm install gq "$CHART" "${values[@]}"
+  quietly helm install gq "$CHART" "${options[@]}"
   await "three brokers" settled 3
   HOSTS=$WORK/hosts.outside
   case $2 in

@@ -72,15 +72,15 @@ check_labelling_hook() {
 }
 
 check_releasedChart() {
-  local NAME=shop values=(-f "$VALUES/quick.yaml" -f "$VALUES/insecure.yaml" --set "name=shop,networkPolicy.enabled=true") settings
+  local NAME=shop options=(-f "$VALUES/quick.yaml" -f "$VALUES/insecure.yaml" --set "name=shop,networkPolicy.enabled=true") settings
   unpack "$RELEASED_CHART" "$WORK/0.4.0"
   enter real-released
-  quietly helm install gq "$WORK/0.4.0/helm/gq" "${values[@]}"
+  quietly helm install gq "$WORK/0.4.0/helm/gq" "${options[@]}"
   quietly kubectl create -f - <<< '{apiVersion: v1, kind: Pod, metadata: {name: application, labels: {app.kubernetes.io/name: shop}},
     spec: {schedulerName: none, securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}},
       containers: [{name: shop, image: shop, securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}]}}'
   await "three brokers" settled 3
-  check_labelling_hook "${values[@]}"
+  check_labelling_hook "${options[@]}"
 
   settings=$(field configmap/shop-config .data)
   check_breaking_setting
@@ -91,7 +91,7 @@ check_releasedChart() {
 
   roll_back
   forget_stops
-  quietly helm upgrade gq "$CHART" "${values[@]}"
+  quietly helm upgrade gq "$CHART" "${options[@]}"
   await "the upgrade" settled 3
   prints "shop-3:2 shop-2:2 shop-1:2" stops
   prints "shop-1 shop-2 shop-3" selected_pods
