@@ -3482,7 +3482,8 @@ components:
       type: object
       properties:
         dry_run: {type: boolean}
-        allow_missing: {type: boolean, description: "Proceeds without unreachable replicas, abandoning the records that only they have."}
+        allow_missing: {type: boolean, description: "Proceeds without unreachable or unusable replicas, abandoning the records that only they have. If the rest are no majority, only the most complete one is kept."}
+        survivor: {type: integer, description: "Keeps only the replica on this broker, and abandons all others."}
         approved: {$ref: "#/components/schemas/RecoveryPlan"}
     RecoveryPlan:
       type: object
@@ -3490,6 +3491,7 @@ components:
       properties:
         trusted: {type: array, items: {$ref: "#/components/schemas/TrustedReplica"}, description: The replicas that regain their vote.}
         end_offset: {type: integer, format: int64, description: Acknowledged records from this offset on are lost.}
+        reported_end_offset: {type: integer, format: int64, description: "The end offset that the last leader reported, or 0 if it is unknown."}
         leader: {type: integer, description: 0 in a dry run.}
     TrustedReplica:
       type: object
@@ -3498,6 +3500,7 @@ components:
         broker: {type: integer}
         last_term: {type: integer, format: int64}
         last_index: {type: integer, format: int64}
+        alone: {type: boolean, description: "It becomes the only member, and all other replicas are abandoned and rebuilt from it."}
     Finalization:
       type: object
       properties:

@@ -189,6 +189,7 @@ public final class MethodTable {
             "gq.v1.Peer/CopySnapshot",
             "gq.v1.Peer/DescribeReplica",
             "gq.v1.Peer/TrustReplica",
+            "gq.v1.Peer/RestartGroup",
             "gq.v1.Peer/VerifyReplica",
             "gq.v1.Peer/MarkTables",
             "gq.v1.Peer/AcceptFeatureLevel",
