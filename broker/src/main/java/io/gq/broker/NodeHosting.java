@@ -157,6 +157,7 @@ final class NodeHosting {
                 new DistrustedReplicas(self, distrustedLanes(host)),
                 new ReplicaVerifier(self.node(), repair::damaged, scheduler, threads.scrubbing(), threads.waits()),
                 load::told);
+        state.leaders().onRecoveredLeader((group, term) -> host.rafts().forEach(raft -> raft.leaderSeen(group, term)));
     }
 
     private static Map<Durability, PartitionHost.Lane> lanes(PeerId self, NodeHost host, ReplicaRejoin rejoin) {
@@ -173,13 +174,13 @@ final class NodeHosting {
 
     private List<DistrustedReplicas.Lane> distrustedLanes(NodeHost host) {
         List<DistrustedReplicas.Lane> lanes = new ArrayList<>();
-        lanes.add(new DistrustedReplicas.Lane(host.controllerRaft().distrusted(), host.controllerMachines(), group -> {
+        lanes.add(new DistrustedReplicas.Lane(host.controllerRaft(), host.controllerMachines(), group -> {
             latest.recovered();
             controllerHost.start();
         }));
         for (Durability durability : Durability.values()) {
             lanes.add(new DistrustedReplicas.Lane(
-                    host.partitionRaft(durability).distrusted(), host.partitionMachines(durability), reconciler::ask));
+                    host.partitionRaft(durability), host.partitionMachines(durability), reconciler::ask));
         }
         return lanes;
     }

@@ -306,7 +306,8 @@ final class NodeServices {
                         config.shutdown().transferTimeout(),
                         mode,
                         runtime.nanoClock()),
-                new PartitionRecovery(router, changes, this::controllerGroup, state.leaders(), replicas),
+                new PartitionRecovery(
+                        router, changes, this::controllerGroup, state.leaders(), replicas, state.images()),
                 new PartitionVerification(router, replicas, runtime.random()),
                 new UpgradeFinalization(
                         runtime.node(),

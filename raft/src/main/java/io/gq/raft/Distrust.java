@@ -16,6 +16,10 @@ public record Distrust(boolean damaged, String reason) {
     /** It knows less than this replica once acknowledged, and may have voted otherwise since. */
     public static final Distrust OLDER_COPY = new Distrust(false, "its data directory is an older copy");
 
+    /** It may hold records that the recovered group lacks, so it is quarantined. */
+    public static final Distrust ABANDONED =
+            new Distrust(true, "it was abandoned when an operator recovered the group from another replica");
+
     public Distrust {
         reason = reason.replace('\n', ' ').strip();
         if (reason.isEmpty()) {

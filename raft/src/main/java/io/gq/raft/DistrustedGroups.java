@@ -8,6 +8,7 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.PayloadExtent;
 import io.gq.raft.disk.LogSalvage;
+import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -98,19 +99,31 @@ public final class DistrustedGroups implements GroupTrust {
 
     @Override
     public DistrustedHolding trust(GroupId group, LogPosition expected, PayloadExamination payloads) {
+        return trust(group, expected, payloads, salvage -> salvage.cut(expected));
+    }
+
+    /** Makes the files of a distrusted group fit to be opened. */
+    interface Repair {
+        void run(LogSalvage salvage) throws IOException, DamagedReplicaException;
+    }
+
+    DistrustedHolding trust(GroupId group, LogPosition expected, PayloadExamination payloads, Repair repair) {
         return examine(group, payloads, (salvage, holding) -> {
-            if (!holding.last().equals(expected)) {
-                throw new BrokerException(
-                        ErrorCode.INVALID_REQUEST,
-                        "the last entry of group " + group + " is " + holding.last() + ", not the approved "
-                                + expected);
-            }
-            salvage.cut(expected);
+            checkApproved(group, holding.last(), expected);
+            repair.run(salvage);
             if (!registry.move(group, GroupRegistry.State.DISTRUSTED, GroupRegistry.State.CREATED)) {
                 throw notDistrusted(group);
             }
             LOG.warn("group trusted again group={} last={} endOffset={}", group, expected, holding.endOffset());
         });
+    }
+
+    static void checkApproved(GroupId group, LogPosition last, LogPosition approved) {
+        if (!last.equals(approved)) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the last entry of group " + group + " is " + last + ", not the approved " + approved);
+        }
     }
 
     /** What is done with a group that was looked through. */
@@ -133,6 +146,7 @@ public final class DistrustedGroups implements GroupTrust {
             List<PeerId> voters = salvage.voters(last);
             DistrustedHolding holding = new DistrustedHolding(
                     last,
+                    RaftLogFiles.readVote(current).getTerm(),
                     extent.startOffset(),
                     extent.endOffset(),
                     voters.isEmpty() ? registry.find(group).orElseThrow().founders() : voters,

@@ -95,6 +95,7 @@ final class GatedServer implements InvocationHandler {
             return server.appendEntriesAsync(request);
         }
         HostedGroup hosted = group.get();
+        checkHistory(hosted, request.getLeaderTerm());
         CompletableFuture<AppendEntriesReplyProto> direct = request.getEntriesCount() == 0
                 ? null
                 : hosted.gate().tryAppend(request, next -> DirectAppends.tryAsFollower(hosted.division(), next));
@@ -127,6 +128,7 @@ final class GatedServer implements InvocationHandler {
         if (group.isEmpty()) {
             return server.requestVote(request);
         }
+        checkHistory(group.get(), request.getCandidateTerm());
         group.get().gate().checkOpen();
         RaftServer.Division division = group.get().division();
         VotingRights.beforeVote(division);
@@ -162,11 +164,19 @@ final class GatedServer implements InvocationHandler {
     private InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         Optional<HostedGroup> group = find(request.getServerRequest());
         if (group.isPresent()) {
+            checkHistory(group.get(), request.getLeaderTerm());
             group.get().gate().checkOpen();
         }
         return group.isPresent() && request.hasNotification()
                 ? new SnapshotNotice(group.get(), server, request).answer()
                 : server.installSnapshot(request);
+    }
+
+    /** See {@link VotingRights#endIfAbandoned}. */
+    private static void checkHistory(HostedGroup group, long term) throws IOException {
+        if (group.machine().endIfAbandoned(term)) {
+            group.gate().checkOpen();
+        }
     }
 
     private Optional<HostedGroup> find(RaftRpcRequestProto request) {

@@ -19,7 +19,9 @@ public record GroupFailure(
         /** An invariant broke or the machine threw: a defect of ours. */
         DEFECT,
         /** The group's configuration no longer holds this replica. */
-        DISMISSED
+        DISMISSED,
+        /** The group was recovered from another replica: this one is distrusted, and to be rebuilt. */
+        ABANDONED
     }
 
     /** A storage error, or data of a newer version, is reported as such wherever it occurred. */

@@ -86,6 +86,21 @@ public interface GroupHost extends AutoCloseable {
     /** The groups here that are not trusted. */
     GroupTrust distrusted();
 
+    /**
+     * Makes this replica the only member of its group, in a new {@link io.gq.core.replication.History}. The replica may be open or
+     * distrusted. It keeps its log up to the last intact entry, and entries that only other replicas hold are lost. An open replica is closed,
+     * and the listener is notified. Durable on return; the group may then be opened. After a failure the replica may be distrusted, and
+     * the call can be repeated.
+     *
+     * @param expected its last intact entry
+     * @param knownTerm the highest term that any replica is known to have reached
+     * @throws BrokerException as {@link GroupTrust#trust}; UNSUPPORTED_VERSION below feature level 5
+     */
+    void restartAlone(GroupId group, LogPosition expected, long knownTerm, PayloadExamination payloads);
+
+    /** A broker leads the group in this term. A replica of an earlier history is closed and distrusted, or not opened. Does not block. */
+    void leaderSeen(GroupId group, long term);
+
     /** Tells a disk that never held the group from one that lost it. */
     Presence presence(GroupId group);
 

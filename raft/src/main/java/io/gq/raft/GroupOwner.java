@@ -175,6 +175,8 @@ final class GroupOwner implements MachineOwner {
             distrusted.tryAdd(hosted.id(), Distrust.damaged(failure.message()));
         } else if (failure.kind() == GroupFailure.Kind.DISMISSED && !hosted.isNoMember()) {
             distrusted.tryAdd(hosted.id(), DISMISSED);
+        } else if (failure.kind() == GroupFailure.Kind.ABANDONED) {
+            distrusted.tryAdd(hosted.id(), Distrust.ABANDONED);
         }
         groups.remove(hosted);
         environment.listener().failed(hosted.id(), failure);

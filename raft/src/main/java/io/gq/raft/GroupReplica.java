@@ -81,6 +81,9 @@ public interface GroupReplica extends ReplicatedGroup {
     /** How this replica stands for an election; empty where it is no follower with a vote. Cheap, for any thread. */
     Optional<VoterPosition> standing();
 
+    /** The last entry of its log, or its checkpoint if the log is empty. @throws BrokerException NOT_READY while it starts or closes */
+    LogPosition lastEntry();
+
     /** The members of the configuration in force here; empty where this replica has not heard of one. */
     GroupMembers members();
 

@@ -71,6 +71,7 @@ public final class RaftHost implements GroupHost {
     private final AppendTimes appendTimes;
     private final WriteAheadLog wal;
     private final OpenGroups groups;
+    private final GroupHistories histories;
     private volatile boolean closing;
 
     private RaftHost(RaftNode node, RaftConfig config, RaftEnvironment environment, IoThreads io) throws IOException {
@@ -89,6 +90,7 @@ public final class RaftHost implements GroupHost {
         }
         wal.reclaim();
         this.groups = new OpenGroups(node, config, environment, io, files, wal, appendTimes);
+        this.histories = new GroupHistories(node, environment, files, groups, distrusted);
     }
 
     /** The controller has no group to share syncs with, and groups with replicated durability wait for none. */
@@ -231,7 +233,7 @@ public final class RaftHost implements GroupHost {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST, "founders: " + founders + " (expected: " + node.self() + " among them)");
         }
-        return start(group, factory, () -> {
+        Preparation preparation = () -> {
             if (dismissed && presence(group) == Presence.DISTRUSTED) {
                 wal.discard(group);
             } else {
@@ -244,7 +246,8 @@ public final class RaftHost implements GroupHost {
             }
             files.prepare(group, founders, factory, dismissed, dismissal);
             return readLog(group);
-        });
+        };
+        return start(group, factory, dismissed ? () -> histories.rebuild(group, dismissal, preparation) : preparation);
     }
 
     private Path current(GroupId group) {
@@ -256,7 +259,7 @@ public final class RaftHost implements GroupHost {
     }
 
     /** Gets a group's files ready, and returns its log. */
-    private interface Preparation {
+    interface Preparation {
         RecoveredLog run() throws IOException, DamagedReplicaException;
     }
 
@@ -287,6 +290,7 @@ public final class RaftHost implements GroupHost {
 
     private HostedGroup recover(GroupId group, RecoveredLog log, StateMachineFactory factory)
             throws IOException, DamagedReplicaException {
+        histories.checkOpening(group, log.vote().getTerm());
         LogTail tail = log.tail();
         StateMachine machine = factory.create(group);
         try {
@@ -352,6 +356,16 @@ public final class RaftHost implements GroupHost {
     @Override
     public DistrustedGroups distrusted() {
         return distrusted;
+    }
+
+    @Override
+    public void restartAlone(GroupId group, LogPosition expected, long knownTerm, PayloadExamination payloads) {
+        histories.restartAlone(group, expected, knownTerm, payloads);
+    }
+
+    @Override
+    public void leaderSeen(GroupId group, long term) {
+        histories.leaderSeen(group, term);
     }
 
     @Override

@@ -288,6 +288,11 @@ public final class RatisGroup implements GroupReplica {
     }
 
     @Override
+    public LogPosition lastEntry() {
+        return view.lastEntry();
+    }
+
+    @Override
     public GroupMembers members() {
         return view.members();
     }

@@ -4,6 +4,7 @@ import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.Entry;
+import io.gq.core.replication.History;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
 import io.gq.core.replication.PayloadStore;
@@ -550,6 +551,15 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     /** Somebody found that what is stored here is not what was written. */
     void damaged(String what) {
         owner.failed(new GroupFailure(GroupFailure.Kind.DAMAGED, what, null));
+    }
+
+    @Override
+    public boolean endIfAbandoned(long term) {
+        boolean abandoned = History.isLater(term, recovered.vote().getTerm());
+        if (abandoned) {
+            owner.failed(new GroupFailure(GroupFailure.Kind.ABANDONED, Distrust.ABANDONED.reason(), null));
+        }
+        return abandoned;
     }
 
     /** Something that a replica cannot do without was not stored. */

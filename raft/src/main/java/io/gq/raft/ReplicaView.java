@@ -143,6 +143,15 @@ final class ReplicaView {
         return last == null ? hosted.machine().checkpointed() : new LogPosition(last.getTerm(), last.getIndex());
     }
 
+    LogPosition lastEntry() {
+        try {
+            hosted.gate().checkOpen();
+            return lastPosition(hosted.division());
+        } catch (IOException | IllegalStateException e) {
+            throw new BrokerException(ErrorCode.NOT_READY, "group " + hosted.id() + " is starting or closing", e);
+        }
+    }
+
     GroupMembers members() {
         try {
             hosted.checkStands();

@@ -120,19 +120,25 @@ public record BrokerMaintenance(
 
     @Override
     public CompletableFuture<Recovery> recover(
-            Principal principal, TopicPartition partition, boolean allowMissing, @Nullable List<Trusted> approved) {
+            Principal principal,
+            TopicPartition partition,
+            boolean allowMissing,
+            int survivor,
+            @Nullable List<Trusted> approved) {
         new OperatorAccess(authorizer).change(approved == null ? principal.inDryRun() : principal);
         RecoverPartitionRequest.Builder request = RecoverPartitionRequest.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .setAllowMissing(allowMissing)
+                .setSurvivor(survivor)
                 .setValidateOnly(approved == null)
                 .setWaitMs(LEADER_WAIT_MS);
         Objects.requireNonNullElse(approved, List.<Trusted>of())
                 .forEach(replica -> request.addApproved(TrustedReplica.newBuilder()
                         .setNodeId(replica.broker())
                         .setLastTerm(replica.lastTerm())
-                        .setLastIndex(replica.lastIndex())));
+                        .setLastIndex(replica.lastIndex())
+                        .setAlone(replica.alone())));
         return run(() -> operators.recovery().recover(request.build())).thenApply(BrokerMaintenance::recovery);
     }
 
@@ -142,12 +148,14 @@ public record BrokerMaintenance(
         }
         return new Recovery(
                 response.getTrustedList().stream()
-                        .map(replica -> new Trusted(replica.getNodeId(), replica.getLastTerm(), replica.getLastIndex()))
+                        .map(replica -> new Trusted(
+                                replica.getNodeId(), replica.getLastTerm(), replica.getLastIndex(), replica.getAlone()))
                         .toList(),
                 response.getReplicasList().stream()
                         .filter(replica -> replica.getNodeId() == response.getMostComplete())
                         .mapToLong(ReplicaStatus::getLogEndOffset)
                         .sum(),
+                response.getReportedEndOffset(),
                 response.getLeader());
     }
 

@@ -1,6 +1,7 @@
 package io.gq.broker.admin;
 
 import io.gq.broker.admin.RecoveryRule.Choice;
+import io.gq.broker.admin.RecoveryRule.Consent;
 import io.gq.broker.admin.RecoveryRule.Replica;
 import io.gq.broker.admin.RecoveryRule.State;
 import io.gq.broker.metadata.LeaderTable;
@@ -11,9 +12,12 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.PartitionImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
+import io.gq.core.replication.History;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.RecoverPartitionRequest;
@@ -22,6 +26,7 @@ import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.TrustedReplica;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -31,8 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An operator's way out where a majority of a partition's replicas are distrusted at once, since they are damaged or their machines went
- * down before a sync: trusts the most advanced ones again. Every step may be repeated: what was trusted counts as trusted the next time.
- * Safe for use by many threads.
+ * down before a sync: trusts the most advanced ones again, or restarts the group from a single survivor. Every step may be repeated: what
+ * was trusted counts as trusted the next time. Safe for use by many threads.
  */
 public final class PartitionRecovery {
 
@@ -45,6 +50,7 @@ public final class PartitionRecovery {
     private final Supplier<Replicated> controller;
     private final LeaderTable leaders;
     private final ReplicaClient replicas;
+    private final Features features;
 
     /**
      * A group and who votes in it.
@@ -63,12 +69,14 @@ public final class PartitionRecovery {
             MetadataChanges changes,
             Supplier<Replicated> controller,
             LeaderTable leaders,
-            ReplicaClient replicas) {
+            ReplicaClient replicas,
+            Features features) {
         this.router = router;
         this.changes = changes;
         this.controller = controller;
         this.leaders = leaders;
         this.replicas = replicas;
+        this.features = features;
     }
 
     /**
@@ -106,21 +114,24 @@ public final class PartitionRecovery {
 
     /** A node that does not answer is not waited for as long as one that reads what it holds. */
     private CompletableFuture<ReplicaStatus> holding(NodeId node, GroupId group) {
-        return replicas.describe(node, group, false)
-                .thenCompose(status -> status.getRole().equals(DISTRUSTED)
-                        ? replicas.describeHolding(node, group)
-                        : CompletableFuture.completedFuture(status));
+        return replicas.describe(node, group, false).thenCompose(responds -> replicas.describeHolding(node, group));
     }
 
     private CompletableFuture<RecoverPartitionResponse> recover(
             RecoverPartitionRequest request, GroupId group, List<ReplicaStatus> found) {
         RecoverPartitionResponse.Builder response =
                 RecoverPartitionResponse.newBuilder().addAllReplicas(found);
+        leaders.endOf(group).ifPresent(response::setReportedEndOffset);
+        long knownTerm = found.stream()
+                .mapToLong(ReplicaStatus::getTerm)
+                .reduce(
+                        leaders.lastLeaderOf(group)
+                                .map(LeaderTable.Leader::term)
+                                .orElse(0L),
+                        Math::max);
         Choice choice;
         try {
-            checkLeaderless(group);
-            choice = RecoveryRule.choose(
-                    found.stream().map(PartitionRecovery::replica).toList(), request.getAllowMissing());
+            choice = choose(request, group, found, knownTerm);
         } catch (BrokerException refusal) {
             if (!request.getValidateOnly()) {
                 throw refusal;
@@ -128,7 +139,7 @@ public final class PartitionRecovery {
             return CompletableFuture.completedFuture(
                     response.setError(ErrorMapping.toProto(refusal)).build());
         }
-        choice.trust().forEach(replica -> response.addTrusted(wire(replica)));
+        choice.trust().forEach(replica -> response.addTrusted(wire(replica, choice.alone())));
         response.setMostComplete(choice.mostComplete().node().value());
         if (request.getValidateOnly()) {
             return CompletableFuture.completedFuture(response.build());
@@ -147,17 +158,49 @@ public final class PartitionRecovery {
                 choice.mostComplete().node());
         CompletableFuture<Void> trusted = CompletableFuture.completedFuture(null);
         for (Replica replica : choice.trust()) {
-            trusted = trusted.thenCompose(before -> replicas.trust(replica.node(), group, replica.last()));
+            trusted = trusted.thenCompose(before -> choice.alone()
+                    ? replicas.restartAlone(replica.node(), group, replica.last(), knownTerm)
+                    : replicas.trust(replica.node(), group, replica.last()));
         }
         return trusted.thenCompose(done -> changes.led(group, Duration.ofMillis(request.getWaitMs())))
                 .thenApply(led -> response.setLeader(leader(group)).build());
     }
 
-    private void checkLeaderless(GroupId group) {
-        if (leader(group) != 0) {
+    private Choice choose(RecoverPartitionRequest request, GroupId group, List<ReplicaStatus> found, long knownTerm) {
+        if (request.getSurvivor() < 0) {
             throw new BrokerException(
-                    ErrorCode.NOTHING_TO_RECOVER, "node " + leader(group) + " is the leader, so no recovery is needed");
+                    ErrorCode.INVALID_REQUEST, "survivor: " + request.getSurvivor() + " (expected: a node id)");
         }
+        Optional<LeaderTable.Leader> leader =
+                leaders.leaderOf(group).filter(claim -> !History.isLater(knownTerm, claim.term()));
+        if (leader.isPresent()) {
+            throw new BrokerException(
+                    ErrorCode.NOTHING_TO_RECOVER,
+                    "node " + leader.get().node() + " is the leader, so no recovery is needed");
+        }
+        Choice choice = RecoveryRule.choose(
+                found.stream().map(PartitionRecovery::replica).toList(),
+                knownTerm,
+                new Consent(
+                        request.getAllowMissing(),
+                        request.getSurvivor() == 0
+                                ? Optional.empty()
+                                : Optional.of(new NodeId(request.getSurvivor()))));
+        if (choice.alone()) {
+            checkRestart(choice.mostComplete().node(), knownTerm);
+        }
+        return choice;
+    }
+
+    /** Repeats the survivor's checks, so that a dry run fails too. The data directory has the feature level even without a controller. */
+    private void checkRestart(NodeId survivor, long knownTerm) {
+        if (features.acceptedLevel() < Feature.SURVIVOR_RECOVERY.level()) {
+            throw new BrokerException(
+                    ErrorCode.NO_QUORUM,
+                    "Recovery from a single replica needs feature level " + Feature.SURVIVOR_RECOVERY.level()
+                            + ". Bring a majority of the replicas back, or run gq-admin finalize-upgrade first.");
+        }
+        long unused = History.startAfter(knownTerm, survivor);
     }
 
     private int leader(GroupId group) {
@@ -175,22 +218,25 @@ public final class PartitionRecovery {
                 new NodeId(status.getNodeId()),
                 state,
                 status.getFollows() != 0,
+                status.getTerm(),
                 new LogPosition(status.getLastTerm(), status.getLastIndex()),
                 status.getVotersList().stream().map(NodeId::new).collect(Collectors.toSet()),
                 status.getPreviousVotersList().stream().map(NodeId::new).collect(Collectors.toSet()));
     }
 
-    private static TrustedReplica wire(Replica replica) {
+    private static TrustedReplica wire(Replica replica, boolean alone) {
         return TrustedReplica.newBuilder()
                 .setNodeId(replica.node().value())
                 .setLastTerm(replica.last().term())
                 .setLastIndex(replica.last().index())
+                .setAlone(alone)
                 .build();
     }
 
     private static List<String> text(List<TrustedReplica> trusted) {
         return trusted.stream()
-                .map(t -> "node " + t.getNodeId() + " " + new LogPosition(t.getLastTerm(), t.getLastIndex()))
+                .map(t -> "node " + t.getNodeId() + " " + new LogPosition(t.getLastTerm(), t.getLastIndex())
+                        + (t.getAlone() ? " alone" : ""))
                 .toList();
     }
 }

@@ -3,9 +3,11 @@ package io.gq.broker.admin;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.replication.History;
 import io.gq.core.replication.LogPosition;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -18,6 +20,9 @@ import java.util.stream.Stream;
  *
  * <p>Whose majority, is said by the configuration of the most advanced replica: one that was on its way back in when the machines went
  * down may not vote yet, however much it holds.
+ *
+ * <p>If the usable replicas are no majority, or the operator names one, a single survivor starts a new {@link History}. Replicas that an
+ * earlier recovery has abandoned count for no majority, but one of them can be the survivor.
  */
 final class RecoveryRule {
 
@@ -35,6 +40,7 @@ final class RecoveryRule {
      * A replica, by its own words.
      *
      * @param follows it leads, or knows who does
+     * @param term its current term
      * @param last its last whole entry; of no meaning where it is missing
      * @param voters by the configuration in force there
      * @param previousVoters the old half of that configuration if it is joint
@@ -43,6 +49,7 @@ final class RecoveryRule {
             NodeId node,
             State state,
             boolean follows,
+            long term,
             LogPosition last,
             Set<NodeId> voters,
             Set<NodeId> previousVoters) {
@@ -52,7 +59,7 @@ final class RecoveryRule {
         }
 
         Replica(NodeId node, State state, boolean follows, LogPosition last, Set<NodeId> voters) {
-            this(node, state, follows, last, voters, Set.of());
+            this(node, state, follows, last.term(), last, voters, Set.of());
         }
     }
 
@@ -61,8 +68,9 @@ final class RecoveryRule {
      *
      * @param trust the replicas to be trusted, the most advanced first
      * @param mostComplete the most advanced of all that will vote; it leads, or one that holds the same
+     * @param alone whether that replica becomes the only member
      */
-    record Choice(List<Replica> trust, Replica mostComplete) {
+    record Choice(List<Replica> trust, Replica mostComplete, boolean alone) {
         Choice {
             trust = List.copyOf(trust);
         }
@@ -74,21 +82,33 @@ final class RecoveryRule {
     private RecoveryRule() {}
 
     /**
-     * @param replicas of one partition, all of them
-     * @param allowMissing replicas that are missing are given up; what only they hold is lost
-     * @throws BrokerException NOTHING_TO_RECOVER where the others can do it without, NO_QUORUM where replicas are missing
+     * What the operator accepts.
+     *
+     * @param allowMissing replicas that are missing are abandoned, and records that only they hold are lost
+     * @param survivor all replicas but this one are abandoned
      */
-    static Choice choose(List<Replica> replicas, boolean allowMissing) {
-        Set<NodeId> voters = replicas.stream()
-                .filter(r -> r.state() != State.MISSING && r.voters().contains(r.node()))
+    record Consent(boolean allowMissing, Optional<NodeId> survivor) {}
+
+    /**
+     * @param replicas of one partition, all of them
+     * @param knownTerm the highest term that a replica or a leader has reported
+     * @throws BrokerException NOTHING_TO_RECOVER if the group repairs itself, NO_QUORUM if replicas are missing, INVALID_REQUEST if the
+     *     survivor is no replica
+     */
+    static Choice choose(List<Replica> replicas, long knownTerm, Consent consent) {
+        List<Replica> current = replicas.stream()
+                .filter(r -> r.state() != State.MISSING && !History.isLater(knownTerm, r.term()))
+                .toList();
+        Set<NodeId> voters = current.stream()
+                .filter(r -> r.voters().contains(r.node()))
                 .min(MOST_ADVANCED_FIRST)
                 .map(RecoveryRule::electorate)
                 .orElse(Set.of());
         int majority = voters.size() / 2 + 1;
-        List<Replica> trusted = in(State.TRUSTED, replicas, voters);
-        List<Replica> distrusted = in(State.DISTRUSTED, replicas, voters);
+        List<Replica> trusted = in(State.TRUSTED, current, voters);
+        List<Replica> distrusted = in(State.DISTRUSTED, current, voters);
         List<Replica> missing =
-                replicas.stream().filter(r -> r.state() == State.MISSING).toList();
+                replicas.stream().filter(r -> !current.contains(r)).toList();
         if (trusted.size() >= majority || trusted.stream().anyMatch(Replica::follows)) {
             throw new BrokerException(
                     ErrorCode.NOTHING_TO_RECOVER,
@@ -96,15 +116,13 @@ final class RecoveryRule {
                             + " have a leader or form a majority (" + majority + " of " + voters.size()
                             + ") and will rebuild the others automatically");
         }
-        if (trusted.size() + distrusted.size() < majority) {
-            throw new BrokerException(
-                    ErrorCode.NO_QUORUM,
-                    "recovery needs at least " + majority + " of the replicas " + nodes(replicas)
-                            + ", but only the voters "
-                            + nodes(Stream.concat(trusted.stream(), distrusted.stream())
-                                    .toList()) + " respond and hold data");
+        if (consent.survivor().isPresent()) {
+            return alone(named(consent.survivor().get(), replicas));
         }
-        if (!missing.isEmpty() && !allowMissing) {
+        if (trusted.size() + distrusted.size() < majority) {
+            return alone(mostAdvanced(replicas, consent.allowMissing()));
+        }
+        if (!missing.isEmpty() && !consent.allowMissing()) {
             throw new BrokerException(
                     ErrorCode.NO_QUORUM,
                     "replicas " + nodes(missing) + " are unreachable or unusable and may hold more records than the"
@@ -119,7 +137,45 @@ final class RecoveryRule {
                 Stream.concat(trusted.stream(), trust.stream())
                         .sorted(MOST_ADVANCED_FIRST)
                         .findFirst()
-                        .orElseThrow());
+                        .orElseThrow(),
+                false);
+    }
+
+    private static Choice alone(Replica survivor) {
+        return new Choice(List.of(survivor), survivor, true);
+    }
+
+    private static Replica named(NodeId node, List<Replica> replicas) {
+        Replica survivor = replicas.stream()
+                .filter(r -> r.node().equals(node))
+                .findFirst()
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.INVALID_REQUEST,
+                        "survivor: " + node + " (expected: one of the replicas " + nodes(replicas) + ")"));
+        if (survivor.state() == State.MISSING) {
+            throw new BrokerException(
+                    ErrorCode.NO_QUORUM,
+                    "The replica on node " + node + " is unreachable or unusable, so it cannot be the survivor.");
+        }
+        return survivor;
+    }
+
+    /** A replica with an empty log would erase the partition, so it survives only if the operator names it. */
+    private static Replica mostAdvanced(List<Replica> replicas, boolean allowMissing) {
+        Replica best = replicas.stream()
+                .filter(r -> r.state() != State.MISSING && r.last().index() >= 0)
+                .min(MOST_ADVANCED_FIRST.thenComparing(Replica::state))
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.NO_QUORUM,
+                        "None of the replicas " + nodes(replicas)
+                                + " responds and holds data. Bring one back, or restore a backup."));
+        if (!allowMissing) {
+            throw new BrokerException(
+                    ErrorCode.NO_QUORUM,
+                    "No majority of the replicas " + nodes(replicas) + " responds and holds data. Bring the others"
+                            + " back, or recover from node " + best.node() + " alone with --allow-missing.");
+        }
+        return best;
     }
 
     /**

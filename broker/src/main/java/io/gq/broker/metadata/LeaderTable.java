@@ -2,12 +2,14 @@ package io.gq.broker.metadata;
 
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.replication.History;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -27,6 +29,8 @@ public final class LeaderTable {
     private final ConcurrentHashMap<NodeId, Map<GroupId, Long>> applied = new ConcurrentHashMap<>();
 
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    private volatile ObjLongConsumer<GroupId> recoveredLeaders = (group, term) -> {};
 
     public Optional<Leader> leaderOf(GroupId group) {
         return Optional.ofNullable(leaders.get(group));
@@ -108,7 +112,19 @@ public final class LeaderTable {
         listeners.remove(listener);
     }
 
+    /** Sets the callback that receives the term of each new leader of a group that was recovered from one replica. It must not block. */
+    public void onRecoveredLeader(ObjLongConsumer<GroupId> listener) {
+        recoveredLeaders = listener;
+    }
+
     private boolean claim(NodeId node, GroupId group, long term) {
+        Leader last = lastLeaders.get(group);
+        if (last != null && History.isLater(last.term(), term)) {
+            return false; // what an abandoned leader acknowledges would be lost
+        }
+        if (History.of(term) > 0 && (last == null || last.term() < term)) {
+            recoveredLeaders.accept(group, term);
+        }
         Leader claim = new Leader(node, term);
         Leader before = leaders.get(group);
         Leader after = leaders.merge(group, claim, (known, news) -> known.term() <= news.term() ? news : known);

@@ -54,6 +54,8 @@ import io.gq.proto.v1.ReadLettersRequest;
 import io.gq.proto.v1.ReadLettersResponse;
 import io.gq.proto.v1.ReadRedriveNotesRequest;
 import io.gq.proto.v1.ReplicaStatus;
+import io.gq.proto.v1.RestartGroupRequest;
+import io.gq.proto.v1.RestartGroupResponse;
 import io.gq.proto.v1.SnapshotFrames;
 import io.gq.proto.v1.SyncQueueRequest;
 import io.gq.proto.v1.SyncQueueResponse;
@@ -367,6 +369,23 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                 },
                 done -> TrustReplicaResponse.getDefaultInstance(),
                 error -> TrustReplicaResponse.newBuilder().setError(error).build()));
+    }
+
+    @Override
+    public void restartGroup(RestartGroupRequest request, StreamObserver<RestartGroupResponse> out) {
+        executor.execute(() -> answer(
+                out,
+                () -> {
+                    member(request.getClusterId())
+                            .replicas()
+                            .restartAlone(
+                                    GroupId.parse(request.getGroupId()),
+                                    new LogPosition(request.getLastTerm(), request.getLastIndex()),
+                                    request.getKnownTerm());
+                    return CompletableFuture.completedFuture(true);
+                },
+                done -> RestartGroupResponse.getDefaultInstance(),
+                error -> RestartGroupResponse.newBuilder().setError(error).build()));
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
+import io.gq.proto.v1.RestartGroupRequest;
 import io.gq.proto.v1.TrustReplicaRequest;
 import io.gq.proto.v1.VerifyReplicaRequest;
 import java.time.Duration;
@@ -74,6 +75,19 @@ public final class ReplicaClient implements MemberChanges {
                 .setLastIndex(last.index())
                 .build();
         return clients.call(node, PeerGrpc.getTrustReplicaMethod(), request, HOLDING_TIMEOUT_MS)
+                .thenAccept(r -> check(r.hasError(), r.getError()));
+    }
+
+    /** See {@link Replicas#restartAlone}. */
+    public CompletableFuture<Void> restartAlone(NodeId node, GroupId group, LogPosition last, long knownTerm) {
+        RestartGroupRequest request = RestartGroupRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setGroupId(group.toString())
+                .setLastTerm(last.term())
+                .setLastIndex(last.index())
+                .setKnownTerm(knownTerm)
+                .build();
+        return clients.call(node, PeerGrpc.getRestartGroupMethod(), request, HOLDING_TIMEOUT_MS)
                 .thenAccept(r -> check(r.hasError(), r.getError()));
     }
 

@@ -61,4 +61,7 @@ public interface Replicas {
      * @throws BrokerException INVALID_REQUEST where it holds something else or is not distrusted
      */
     void trust(GroupId group, LogPosition last);
+
+    /** As {@link io.gq.raft.GroupHost#restartAlone}, and has the replica opened. */
+    void restartAlone(GroupId group, LogPosition last, long knownTerm);
 }

@@ -9,8 +9,10 @@ import io.gq.core.replication.LogPosition;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.raft.Distrust;
 import io.gq.raft.DistrustedHolding;
+import io.gq.raft.GroupHost;
 import io.gq.raft.GroupTrust;
 import io.gq.raft.PayloadExamination;
+import io.gq.raft.Presence;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -24,7 +26,12 @@ public final class DistrustedReplicas {
      * @param payloads looks at what they keep beside their Raft logs
      * @param reopen asks for a replica to be opened, in a while
      */
-    public record Lane(GroupTrust groups, PayloadExamination payloads, Consumer<GroupId> reopen) {}
+    public record Lane(GroupHost raft, PayloadExamination payloads, Consumer<GroupId> reopen) {
+
+        GroupTrust groups() {
+            return raft.distrusted();
+        }
+    }
 
     private final PeerId self;
     private final List<Lane> lanes;
@@ -61,7 +68,8 @@ public final class DistrustedReplicas {
             try {
                 DistrustedHolding holding = lane.groups().holding(group, lane.payloads());
                 checkSameStorage(group, holding);
-                status.setLastTerm(holding.last().term())
+                status.setTerm(holding.term())
+                        .setLastTerm(holding.last().term())
                         .setLastIndex(holding.last().index())
                         .setLogStartOffset(holding.startOffset())
                         .setLogEndOffset(holding.endOffset());
@@ -90,6 +98,17 @@ public final class DistrustedReplicas {
                         "the replica of group " + group + " on node " + self.node() + " is already trusted"));
         checkSameStorage(group, lane.groups().holding(group, lane.payloads()));
         lane.groups().trust(group, last, lane.payloads());
+        lane.reopen().accept(group);
+    }
+
+    /** As {@link GroupHost#restartAlone}, which distrusts an open replica first. */
+    public void restartAlone(GroupId group, LogPosition last, long knownTerm) {
+        Lane lane = lanes.stream()
+                .filter(candidate -> candidate.raft().presence(group) != Presence.NONE)
+                .findFirst()
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.INVALID_REQUEST, "Node " + self.node() + " has no replica of group " + group + "."));
+        lane.raft().restartAlone(group, last, knownTerm, lane.payloads());
         lane.reopen().accept(group);
     }
 

@@ -9,6 +9,7 @@ import io.gq.broker.host.PartitionMembership;
 import io.gq.broker.peer.Replicas;
 import io.gq.broker.repair.DistrustedReplicas;
 import io.gq.broker.repair.ReplicaVerifier;
+import io.gq.controller.ControllerStateMachine;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -129,8 +130,27 @@ public final class NodeReplicas implements Replicas {
     }
 
     @Override
+    public void restartAlone(GroupId group, LogPosition last, long knownTerm) {
+        distrusted.restartAlone(group, last, knownTerm);
+    }
+
+    @Override
     public ReplicaStatus describe(GroupId group, boolean withDigest, boolean withHolding) {
-        return distrusted.describe(group, withHolding).orElseGet(() -> describeTrusted(group, withDigest));
+        return distrusted.describe(group, withHolding).orElseGet(() -> {
+            ReplicaStatus status = describeTrusted(group, withDigest);
+            return withHolding ? withHolding(status, replica(group)) : status;
+        });
+    }
+
+    /** A plan names the last entry, which must be the same whether the replica is following or campaigning. */
+    private static ReplicaStatus withHolding(ReplicaStatus status, GroupReplica replica) {
+        LogPosition last = replica.lastEntry();
+        ReplicaStatus.Builder holding =
+                status.toBuilder().setLastTerm(last.term()).setLastIndex(last.index());
+        if (replica.machine() instanceof ControllerStateMachine metadata) {
+            holding.setLogEndOffset(metadata.image().version());
+        }
+        return holding.build();
     }
 
     private ReplicaStatus describeTrusted(GroupId group, boolean withDigest) {

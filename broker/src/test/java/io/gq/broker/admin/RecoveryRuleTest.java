@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.gq.broker.admin.RecoveryRule.Choice;
+import io.gq.broker.admin.RecoveryRule.Consent;
 import io.gq.broker.admin.RecoveryRule.Replica;
 import io.gq.broker.admin.RecoveryRule.State;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.replication.History;
 import io.gq.core.replication.LogPosition;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -23,11 +26,12 @@ class RecoveryRuleTest {
         Set<NodeId> remaining = Set.of(new NodeId(2));
         Set<NodeId> previous = Set.of(new NodeId(1), new NodeId(2));
         Replica leaving =
-                new Replica(new NodeId(1), State.DISTRUSTED, false, new LogPosition(5, 90), remaining, previous);
+                new Replica(new NodeId(1), State.DISTRUSTED, false, 5, new LogPosition(5, 90), remaining, previous);
         Replica staying =
-                new Replica(new NodeId(2), State.DISTRUSTED, false, new LogPosition(5, 91), remaining, previous);
+                new Replica(new NodeId(2), State.DISTRUSTED, false, 5, new LogPosition(5, 91), remaining, previous);
 
-        assertThat(RecoveryRule.choose(List.of(leaving, staying), false).trust())
+        assertThat(RecoveryRule.choose(List.of(leaving, staying), 5, new Consent(false, Optional.empty()))
+                        .trust())
                 .containsExactly(staying, leaving);
     }
 
@@ -96,8 +100,44 @@ class RecoveryRuleTest {
     }
 
     @Test
-    void shouldRefuseWhenTheOthersAreNoMajority() {
-        assertThat(refusal(true, distrusted(1, 2, 50), missing(2), missing(3))).isEqualTo(ErrorCode.NO_QUORUM);
+    void shouldKeepTheMostAdvancedReplicaAloneOnlyIfTheMissingMajorityIsAbandoned() {
+        Replica[] replicas = {trusted(1, 2, 50), distrusted(2, 2, 60), missing(3), missing(4), missing(5)};
+
+        assertThat(refusal(false, replicas)).isEqualTo(ErrorCode.NO_QUORUM);
+        assertThat(survivor(choose(true, replicas))).isEqualTo(2);
+        assertThat(survivor(choose(true, missing(1), trusted(2, 2, 50), missing(3))))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotChooseAnEmptyReplicaUnlessItIsNamed() {
+        Replica[] replicas = {trusted(1, 0, -1), missing(2), missing(3)};
+
+        assertThat(refusal(true, replicas)).isEqualTo(ErrorCode.NO_QUORUM);
+        assertThat(survivor(choose(named(1), replicas))).isEqualTo(1);
+    }
+
+    @Test
+    void shouldKeepTheNamedSurvivorAlthoughOthersHoldMore() {
+        assertThat(survivor(choose(named(1), distrusted(1, 2, 50), distrusted(2, 3, 60), missing(3))))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void shouldRejectANamedSurvivorThatIsUnusableUnknownOrNotNeeded() {
+        assertThat(refusal(named(2), trusted(1, 2, 50), missing(2), missing(3))).isEqualTo(ErrorCode.NO_QUORUM);
+        assertThat(refusal(named(4), trusted(1, 2, 50), missing(2), missing(3))).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(refusal(named(1), trusted(1, 2, 50), trusted(2, 2, 50), missing(3)))
+                .isEqualTo(ErrorCode.NOTHING_TO_RECOVER);
+    }
+
+    @Test
+    void shouldNotCountAbandonedReplicasForAMajority() {
+        long recovered = History.startAfter(2, new NodeId(1));
+        Replica[] replicas = {distrusted(1, recovered, 51), trusted(2, 9, 90), trusted(3, 9, 90)};
+
+        assertThat(refusal(false, replicas)).isEqualTo(ErrorCode.NO_QUORUM);
+        assertThat(survivor(choose(true, replicas))).isEqualTo(1);
     }
 
     @Test
@@ -109,16 +149,20 @@ class RecoveryRuleTest {
         assertThat(nodes(choose(best, distrusted(2, 4, 50), rejoining)))
                 .as("the third was on its way back in")
                 .containsExactly(1, 2);
-        assertThat(refusal(true, best, missing(2), rejoining)).isEqualTo(ErrorCode.NO_QUORUM);
-        assertThat(refusal(true, rejoining, missing(1), missing(2))).isEqualTo(ErrorCode.NO_QUORUM);
+        assertThat(survivor(choose(true, best, missing(2), rejoining))).isEqualTo(3);
+        assertThat(survivor(choose(true, rejoining, missing(1), missing(2)))).isEqualTo(3);
     }
 
     private static Choice choose(Replica... replicas) {
         return choose(false, replicas);
     }
 
-    /** All of them vote, where a replica does not say otherwise. */
     private static Choice choose(boolean allowMissing, Replica... replicas) {
+        return choose(new Consent(allowMissing, Optional.empty()), replicas);
+    }
+
+    /** All of them vote, where a replica does not say otherwise. */
+    private static Choice choose(Consent consent, Replica... replicas) {
         Set<NodeId> all = Arrays.stream(replicas).map(Replica::node).collect(Collectors.toSet());
         return RecoveryRule.choose(
                 Arrays.stream(replicas)
@@ -129,11 +173,26 @@ class RecoveryRuleTest {
                                 r.last(),
                                 r.voters().isEmpty() ? all : r.voters()))
                         .toList(),
-                allowMissing);
+                Arrays.stream(replicas).mapToLong(Replica::term).max().orElseThrow(),
+                consent);
+    }
+
+    private static Consent named(int survivor) {
+        return new Consent(false, Optional.of(new NodeId(survivor)));
+    }
+
+    private static int survivor(Choice choice) {
+        assertThat(choice.alone()).isTrue();
+        assertThat(choice.trust()).containsExactly(choice.mostComplete());
+        return choice.mostComplete().node().value();
     }
 
     private static ErrorCode refusal(boolean allowMissing, Replica... replicas) {
-        return catchThrowableOfType(BrokerException.class, () -> choose(allowMissing, replicas))
+        return refusal(new Consent(allowMissing, Optional.empty()), replicas);
+    }
+
+    private static ErrorCode refusal(Consent consent, Replica... replicas) {
+        return catchThrowableOfType(BrokerException.class, () -> choose(consent, replicas))
                 .code();
     }
 

@@ -118,8 +118,7 @@ class ReplicaOpeningTest {
         List<GroupId> reopened = new ArrayList<>();
         DistrustedReplicas distrusted = new DistrustedReplicas(
                 trio.peer(second),
-                List.of(new DistrustedReplicas.Lane(
-                        trio.host(second).distrusted(), trio.machines(second), reopened::add)));
+                List.of(new DistrustedReplicas.Lane(trio.host(second), trio.machines(second), reopened::add)));
         ReplicaStatus status = distrusted.describe(group, true).orElseThrow();
         assertThat(status.getRole()).isEqualTo("DISTRUSTED");
         assertThat(status.getDamaged()).isTrue();

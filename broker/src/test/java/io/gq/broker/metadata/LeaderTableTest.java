@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.replication.History;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +28,21 @@ final class LeaderTableTest {
         table.claims(N1, Map.of(GROUP, 3L));
 
         assertThat(table.leaderOf(GROUP)).contains(new LeaderTable.Leader(N2, 4));
+    }
+
+    @Test
+    void shouldReportARecoveredLeaderAndNeverReturnToAnAbandonedOne() {
+        long recovered = History.startAfter(3, N2);
+        List<Long> reported = new ArrayList<>();
+        table.onRecoveredLeader((group, term) -> reported.add(term));
+
+        table.claims(N1, Map.of(GROUP, 3L));
+        table.claims(N2, Map.of(GROUP, recovered));
+        table.silent(N2);
+        table.claims(N1, Map.of(GROUP, 4L));
+
+        assertThat(reported).containsExactly(recovered);
+        assertThat(table.leaderOf(GROUP)).isEmpty();
     }
 
     @Test

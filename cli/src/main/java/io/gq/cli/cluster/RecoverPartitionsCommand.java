@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,17 +34,23 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Reopen partitions without a quorum, accepting data loss.",
-            "Use this if a partition cannot elect a leader because too many replicas are damaged"
+            "Use this if a partition cannot elect a leader because too many replicas are damaged or lost"
                     + " or, with durability=replicated, may have lost records in a power failure.",
             "Shows what each replica holds and what may be lost, and asks for confirmation."
                     + " It then trusts enough of the most complete replicas to form a majority, and"
                     + " the others are rebuilt from them. Every replica must respond, because a"
                     + " missing one may hold more records. The command is rejected if the healthy"
-                    + " replicas form a majority: they rebuild the others automatically."
+                    + " replicas form a majority: they rebuild the others automatically.",
+            "If the usable replicas are no majority, --allow-missing keeps only the most complete one, and"
+                    + " --survivor keeps the one that you name. Stop the brokers that do not respond first."
         })
 @CommandHelp(
         subject = Subject.RECOVERY,
-        examples = {"gq-admin recover-partitions --dry-run", "gq-admin recover-partitions logs 0"})
+        examples = {
+            "gq-admin recover-partitions --dry-run",
+            "gq-admin recover-partitions logs 0",
+            "gq-admin recover-partitions logs 0 --survivor 2 --dry-run"
+        })
 public final class RecoverPartitionsCommand extends AdminCommand {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -74,6 +81,14 @@ public final class RecoverPartitionsCommand extends AdminCommand {
                     + " unusable. Records that only they hold are lost.")
     boolean allowMissing;
 
+    @Option(
+            names = "--survivor",
+            paramLabel = "NODE",
+            description = "Keep only the replica on this broker, and rebuild all others from it, even if they"
+                    + " hold more records.")
+    @Nullable
+    Integer survivor;
+
     @Option(names = "--dry-run", description = "Show the recovery plan without changing anything.")
     boolean dryRun;
 
@@ -89,16 +104,18 @@ public final class RecoverPartitionsCommand extends AdminCommand {
         if (controller && !topic.isEmpty()) {
             throw new UsageException("--controller cannot be combined with a topic (" + topic + ")");
         }
+        if (survivor != null && survivor <= 0) {
+            throw new UsageException("--survivor: " + survivor + " (expected: a node id)");
+        }
         List<RecoveryPlan> plans = topic.isEmpty() && !controller
                 ? stuck(admin)
-                : named(admin).stream()
-                        .map(p -> admin.planRecovery(p, allowMissing))
-                        .toList();
+                : named(admin).stream().map(p -> requestPlan(admin, p)).toList();
         if (plans.isEmpty()) {
             done(
                     Map.of("partitions", List.of()),
                     "nothing to recover: no partition needs manual recovery"
-                            + " (if one has no leader, run gq-admin why-no-leader)");
+                            + " (if one has no leader, run gq-admin why-no-leader;"
+                            + " if its replicas are lost, add --allow-missing)");
             return ExitCodes.OK;
         }
         if (!common.json()) {
@@ -126,22 +143,34 @@ public final class RecoverPartitionsCommand extends AdminCommand {
         return leaderless.isEmpty() ? List.of(new TopicPartition(topic, 0)) : leaderless;
     }
 
-    /** An election that is under way is nobody's trouble, and of brokers that are down another command tells. */
+    /** Leaves out elections in progress, and partitions whose brokers are merely down unless the operator abandons those. */
     private List<RecoveryPlan> stuck(Admin admin) {
         return Topics.includingInternal(admin).stream()
                 .flatMap(t -> leaderless(t).stream())
                 .flatMap(p -> plan(admin, p).stream())
-                .filter(plan -> plan.replicas().stream().anyMatch(RecoveryText::mayNotVote))
+                .filter(plan -> allowMissing
+                        || survivor != null
+                        || plan.replicas().stream().anyMatch(RecoveryText::mayNotVote))
+                .filter(this::isOnSurvivor)
                 .filter(plan -> plan.refusal()
                         .filter(refusal -> refusal.code() == ErrorCode.NOTHING_TO_RECOVER)
                         .isEmpty())
                 .toList();
     }
 
+    private boolean isOnSurvivor(RecoveryPlan plan) {
+        Integer node = survivor;
+        return node == null || plan.replicas().stream().anyMatch(replica -> replica.node() == node);
+    }
+
+    private RecoveryPlan requestPlan(Admin admin, TopicPartition of) {
+        return survivor == null ? admin.planRecovery(of, allowMissing) : admin.planRecoveryFrom(of, survivor);
+    }
+
     /** Empty where the broker asked is an older one, which recovers topics with durability=replicated only. */
     private Optional<RecoveryPlan> plan(Admin admin, TopicPartition of) {
         try {
-            return Optional.of(admin.planRecovery(of, allowMissing));
+            return Optional.of(requestPlan(admin, of));
         } catch (GqException e) {
             if (e.code() == ErrorCode.INVALID_REQUEST) {
                 return Optional.empty();
@@ -174,18 +203,23 @@ public final class RecoverPartitionsCommand extends AdminCommand {
             return plan;
         }
         try {
-            RecoveryPlan done = admin.recover(plan, allowMissing);
-            return new RecoveryPlan(
-                    plan.partition(),
-                    plan.replicas(),
-                    plan.trust(),
-                    plan.mostComplete(),
-                    done.leader(),
-                    Optional.empty());
+            RecoveryPlan done = survivor == null ? admin.recover(plan, allowMissing) : admin.recoverFrom(plan);
+            return withOutcome(plan, done.leader(), Optional.empty());
         } catch (GqException e) {
-            return new RecoveryPlan(
-                    plan.partition(), plan.replicas(), plan.trust(), plan.mostComplete(), 0, Optional.of(e));
+            return withOutcome(plan, 0, Optional.of(e));
         }
+    }
+
+    private static RecoveryPlan withOutcome(RecoveryPlan plan, int leader, Optional<GqException> refusal) {
+        return new RecoveryPlan(
+                plan.partition(),
+                plan.replicas(),
+                plan.trust(),
+                plan.mostComplete(),
+                leader,
+                refusal,
+                plan.alone(),
+                plan.reportedEndOffset());
     }
 
     private int report(List<RecoveryPlan> plans) {

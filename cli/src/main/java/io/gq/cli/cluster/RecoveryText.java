@@ -6,11 +6,15 @@ import io.gq.cli.support.Table;
 import io.gq.client.admin.RecoveryPlan;
 import io.gq.client.admin.ReplicaDescription;
 import io.gq.core.TopicPartition;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** What a recovery finds and gives up, in words. Pure. */
 final class RecoveryText {
+
+    private static final Comparator<ReplicaDescription> BY_LAST_ENTRY =
+            Comparator.comparingLong(ReplicaDescription::lastTerm).thenComparingLong(ReplicaDescription::lastIndex);
 
     private RecoveryText() {}
 
@@ -43,6 +47,8 @@ final class RecoveryText {
             json.put("most_complete", leader.node());
             json.put("kept_end_offset", leader.logEndOffset());
             json.put("loss", loss(plan));
+            json.put("reported_end_offset", plan.reportedEndOffset());
+            json.put("alone", plan.alone());
         });
         json.put("recovered", recovered);
         json.put("leader", plan.leader());
@@ -66,6 +72,9 @@ final class RecoveryText {
     static String loss(RecoveryPlan plan) {
         ReplicaDescription best = plan.mostComplete().orElseThrow();
         long end = best.logEndOffset();
+        if (plan.alone()) {
+            return lossOfSurvivor(plan, best);
+        }
         if (plan.partition().equals(TopicPartition.CONTROLLER)) {
             return "Node " + best.node() + " holds the most complete copy of the cluster's metadata, at version " + end
                     + ". Any later changes are lost: those made just before the machines went down, or stored"
@@ -92,7 +101,33 @@ final class RecoveryText {
                     .append(longer)
                     .append(" are from an older term and had been replaced by a later leader.");
         }
-        return text.append(givenUp(plan)).toString();
+        return text.append(reported(plan, end)).append(givenUp(plan)).toString();
+    }
+
+    private static String lossOfSurvivor(RecoveryPlan plan, ReplicaDescription survivor) {
+        long end = survivor.logEndOffset();
+        String kept = plan.partition().equals(TopicPartition.CONTROLLER)
+                ? "The cluster's metadata is kept at least up to version " + end + ". Changes that node "
+                        + survivor.node() + " has not received are lost, even if they were acknowledged."
+                : "Records below offset " + end + " are kept. Records from offset " + end
+                        + " on are lost, even if they were acknowledged." + reported(plan, end)
+                        + " Their offsets will be reused, so consumers that have read further must go back to offset "
+                        + end + ".";
+        List<Integer> ahead = nodes(plan, r -> tells(r) && BY_LAST_ENTRY.compare(r, survivor) > 0);
+        List<Integer> others = nodes(plan, r -> r.node() != survivor.node());
+        return "Node " + survivor.node() + " becomes the only replica until the others are rebuilt from it. " + kept
+                + (ahead.isEmpty() ? "" : " NODES " + ahead + " HOLD A MORE COMPLETE LOG.")
+                + (others.isEmpty()
+                        ? ""
+                        : " NODES " + others + " ARE ABANDONED: what only they hold is lost, even if they come back."
+                                + " Make sure that those that do not respond are stopped, and not merely cut off.");
+    }
+
+    private static String reported(RecoveryPlan plan, long end) {
+        return plan.reportedEndOffset() > end
+                ? " The last leader reported the end offset " + plan.reportedEndOffset() + ", so at least the offsets "
+                        + end + " to " + (plan.reportedEndOffset() - 1) + " are lost."
+                : "";
     }
 
     private static String givenUp(RecoveryPlan plan) {
@@ -106,6 +141,11 @@ final class RecoveryText {
     private static String fate(RecoveryPlan plan, ReplicaDescription replica) {
         if (plan.refusal().isPresent()) {
             return replica.error();
+        }
+        if (plan.alone()) {
+            return plan.trust().contains(replica)
+                    ? "survives"
+                    : "abandoned" + (tells(replica) ? "" : ": " + replica.error());
         }
         String most = plan.mostComplete().filter(replica::equals).isPresent() ? ", most complete" : "";
         if (plan.trust().contains(replica)) {

@@ -65,6 +65,26 @@ class RecoverPartitionsTest {
     }
 
     @Test
+    void shouldStateWhatANamedSurvivorLacksAndThenRecoverFromIt() {
+        assertThat(cli.admin("recover-partitions", "logs", "1", "--survivor", "0"))
+                .isEqualTo(ExitCodes.USAGE);
+        assertThat(cli.admin("recover-partitions", "logs", "1", "--survivor", "1", "--dry-run"))
+                .isEqualTo(ExitCodes.OK);
+        assertThat(cli.outText())
+                .containsPattern("1 +yes +DISTRUSTED +4 +101 +51 +survives")
+                .containsPattern("3 +yes +DISTRUSTED +4 +103 +53 +abandoned")
+                .contains("Records from offset 51 on are lost")
+                .contains("at least the offsets 51 to 52 are lost")
+                .contains("NODES [2, 3] HOLD A MORE COMPLETE LOG");
+        assertThat(cluster.leader(new TopicPartition("logs", 1))).isZero();
+
+        assertThat(cli.admin("recover-partitions", "logs", "1", "--survivor", "1", "--yes", "-o", "json"))
+                .isEqualTo(ExitCodes.OK);
+        assertThat(cli.outText()).contains("\"reported_end_offset\":53,\"alone\":true");
+        assertThat(cluster.leader(new TopicPartition("logs", 1))).isEqualTo(1);
+    }
+
+    @Test
     void shouldDoNothingWhenNothingIsToBeRecovered() {
         assertThat(cli.admin("recover-partitions", "logs", "0", "--yes")).isEqualTo(ExitCodes.ERROR);
         assertThat(cli.errText()).contains("GQ-1407 NOTHING_TO_RECOVER");

@@ -356,14 +356,40 @@ public final class Admin implements AutoCloseable {
      * Plans the recovery of a partition that has lost its quorum because too many replicas are corrupt or may have lost
      * unsynced records. This call changes nothing.
      *
-     * @param allowMissing whether to proceed without unreachable replicas, abandoning records that only they hold
+     * @param allowMissing whether to proceed without unreachable replicas, abandoning records that only they hold. If
+     *     the rest are no majority, the plan keeps only the most complete one
      * @throws GqException INVALID_REQUEST from a 0.1.0 broker for a topic with durability=fsync; other rejections are
      *     returned in {@link RecoveryPlan#refusal()}
      */
     public RecoveryPlan planRecovery(TopicPartition partition, boolean allowMissing) {
-        RecoverPartitionRequest request =
-                recovery(partition, allowMissing).setValidateOnly(true).build();
-        return Descriptions.recovery(partition, plain(AdminGrpc.getRecoverPartitionMethod(), request));
+        return plan(partition, recovery(partition, allowMissing));
+    }
+
+    /**
+     * Plans a recovery that keeps only the replica on one broker, even if others hold more records. This call changes
+     * nothing.
+     *
+     * @throws GqException UNSUPPORTED_VERSION from a broker before 0.5.0; rejections are returned in {@link
+     *     RecoveryPlan#refusal()}
+     */
+    public RecoveryPlan planRecoveryFrom(TopicPartition partition, int survivor) {
+        if (survivor <= 0) {
+            throw new IllegalArgumentException("survivor: " + survivor + " (expected: > 0)");
+        }
+        RecoveryPlan plan = plan(partition, recovery(partition, true).setSurvivor(survivor));
+        if (plan.refusal().isEmpty() && !plan.alone()) {
+            throw new GqException(
+                    ErrorCode.UNSUPPORTED_VERSION, "The broker cannot recover from a single replica. Upgrade it.");
+        }
+        return plan;
+    }
+
+    private RecoveryPlan plan(TopicPartition partition, RecoverPartitionRequest.Builder request) {
+        return Descriptions.recovery(
+                partition,
+                plain(
+                        AdminGrpc.getRecoverPartitionMethod(),
+                        request.setValidateOnly(true).build()));
     }
 
     /**
@@ -372,13 +398,31 @@ public final class Admin implements AutoCloseable {
      * @param plan the result of {@link #planRecovery}; rejected if the choice of replicas has changed since
      */
     public RecoveryPlan recover(RecoveryPlan plan, boolean allowMissing) {
-        RecoverPartitionRequest.Builder request =
-                recovery(plan.partition(), allowMissing).setWaitMs(waitMs());
+        return execute(plan, recovery(plan.partition(), allowMissing));
+    }
+
+    /**
+     * Like {@link #recover}, for the result of {@link #planRecoveryFrom}. It is rejected if the survivor's log has changed
+     * since.
+     */
+    public RecoveryPlan recoverFrom(RecoveryPlan plan) {
+        if (!plan.alone()) {
+            throw new IllegalArgumentException("The plan has no survivor; create it with planRecoveryFrom.");
+        }
+        return execute(
+                plan,
+                recovery(plan.partition(), false)
+                        .setSurvivor(plan.trust().get(0).node()));
+    }
+
+    private RecoveryPlan execute(RecoveryPlan plan, RecoverPartitionRequest.Builder request) {
+        request.setWaitMs(waitMs());
         plan.trust()
                 .forEach(replica -> request.addApproved(TrustedReplica.newBuilder()
                         .setNodeId(replica.node())
                         .setLastTerm(replica.lastTerm())
-                        .setLastIndex(replica.lastIndex())));
+                        .setLastIndex(replica.lastIndex())
+                        .setAlone(plan.alone())));
         try {
             return Descriptions.recovery(
                     plan.partition(),

@@ -12,6 +12,7 @@ import io.gq.proto.v1.ObjectCheck;
 import io.gq.proto.v1.RecoverPartitionResponse;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.TierInfo;
+import io.gq.proto.v1.TrustedReplica;
 import io.gq.proto.v1.VerifyPartitionResponse;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +72,9 @@ final class Descriptions {
                         .filter(r -> r.node() == answer.getMostComplete())
                         .findFirst(),
                 answer.getLeader(),
-                answer.hasError() ? Optional.of(Errors.fromWire(answer.getError())) : Optional.empty());
+                answer.hasError() ? Optional.of(Errors.fromWire(answer.getError())) : Optional.empty(),
+                answer.getTrustedList().stream().anyMatch(TrustedReplica::getAlone),
+                answer.getReportedEndOffset());
     }
 
     static PartitionVerification verification(TopicPartition partition, VerifyPartitionResponse answer) {

@@ -15,6 +15,9 @@ import java.util.Optional;
  *     Empty if recovery is rejected
  * @param leader the node elected after recovery, or 0 if there is none yet
  * @param refusal the reason why recovery is impossible or unnecessary
+ * @param alone whether the one replica in {@code trust} becomes the only member. All others are then abandoned and rebuilt
+ *     from it
+ * @param reportedEndOffset the end offset that the partition's last leader reported, or 0 if it is unknown
  */
 public record RecoveryPlan(
         TopicPartition partition,
@@ -22,10 +25,23 @@ public record RecoveryPlan(
         List<ReplicaDescription> trust,
         Optional<ReplicaDescription> mostComplete,
         int leader,
-        Optional<GqException> refusal) {
+        Optional<GqException> refusal,
+        boolean alone,
+        long reportedEndOffset) {
 
     public RecoveryPlan {
         replicas = List.copyOf(replicas);
         trust = List.copyOf(trust);
+    }
+
+    /** Creates a plan that restores a majority. */
+    public RecoveryPlan(
+            TopicPartition partition,
+            List<ReplicaDescription> replicas,
+            List<ReplicaDescription> trust,
+            Optional<ReplicaDescription> mostComplete,
+            int leader,
+            Optional<GqException> refusal) {
+        this(partition, replicas, trust, mostComplete, leader, refusal, false, 0);
     }
 }

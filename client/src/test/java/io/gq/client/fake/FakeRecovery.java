@@ -34,13 +34,15 @@ final class FakeRecovery {
         }
         List<ReplicaStatus> best = answer.getReplicasList().stream()
                 .sorted((a, b) -> Long.compare(b.getLastIndex(), a.getLastIndex()))
+                .filter(r -> q.getSurvivor() == 0 || r.getNodeId() == q.getSurvivor())
                 .limit(partition.replicas.size() / 2 + 1)
                 .toList();
         best.forEach(r -> answer.addTrusted(TrustedReplica.newBuilder()
                 .setNodeId(r.getNodeId())
                 .setLastTerm(r.getLastTerm())
-                .setLastIndex(r.getLastIndex())));
-        answer.setMostComplete(best.get(0).getNodeId());
+                .setLastIndex(r.getLastIndex())
+                .setAlone(q.getSurvivor() != 0)));
+        answer.setMostComplete(best.get(0).getNodeId()).setReportedEndOffset(53);
         if (!q.getValidateOnly()) {
             if (!q.getApprovedList().equals(answer.getTrustedList())) {
                 throw new BrokerException(ErrorCode.INVALID_REQUEST, "approved: " + q.getApprovedList());

@@ -30,7 +30,8 @@ record MaintenanceResource(Cluster cluster, Operations operations) {
 
     private record Verification(@Nullable List<String> topics, boolean readObjects) {}
 
-    private record Recovery(boolean dryRun, boolean allowMissing, MaintenanceService.@Nullable Recovery approved) {}
+    private record Recovery(
+            boolean dryRun, boolean allowMissing, int survivor, MaintenanceService.@Nullable Recovery approved) {}
 
     private record Finalization(boolean dryRun) {}
 
@@ -106,6 +107,7 @@ record MaintenanceResource(Cluster cluster, Operations operations) {
                         request.principal(),
                         new TopicPartition(request.path("topic"), request.partition()),
                         body.allowMissing(),
+                        body.survivor(),
                         body.approved() == null
                                 ? null
                                 : Inputs.required(

@@ -22,10 +22,21 @@ public interface MaintenanceService {
     /**
      * Lets distrusted replicas vote again, which loses the records that none of the voters has. Safe to retry.
      *
+     * @param survivor the broker whose replica alone is kept, or 0 to let the broker choose
      * @param approved the replicas of a plan, or null to only make that plan
      */
     CompletableFuture<Recovery> recover(
-            Principal principal, TopicPartition partition, boolean allowMissing, @Nullable List<Trusted> approved);
+            Principal principal,
+            TopicPartition partition,
+            boolean allowMissing,
+            int survivor,
+            @Nullable List<Trusted> approved);
+
+    /** Recovers without naming a survivor. */
+    default CompletableFuture<Recovery> recover(
+            Principal principal, TopicPartition partition, boolean allowMissing, @Nullable List<Trusted> approved) {
+        return recover(principal, partition, allowMissing, 0, approved);
+    }
 
     /** Raises the feature level. A dry run fails like the real one. Safe to retry. */
     CompletableFuture<Upgrade> finalizeUpgrade(Principal principal, boolean dryRun);
@@ -33,13 +44,23 @@ public interface MaintenanceService {
     /** @param report without a clock offset, which only the caller can compute from this broker's times of the request and the response */
     record Inspected(Inspection report, long receivedMs, long respondedMs) {}
 
-    record Trusted(int broker, long lastTerm, long lastIndex) {}
+    /** @param alone whether it becomes the only member, and all other replicas are abandoned */
+    record Trusted(int broker, long lastTerm, long lastIndex, boolean alone) {
+        public Trusted(int broker, long lastTerm, long lastIndex) {
+            this(broker, lastTerm, lastIndex, false);
+        }
+    }
 
     /**
      * @param endOffset of the most complete voter; records from there on are lost
+     * @param reportedEndOffset the end offset that the last leader reported, or 0 if that is unknown
      * @param leader 0 in a plan
      */
-    record Recovery(List<Trusted> trusted, long endOffset, int leader) {}
+    record Recovery(List<Trusted> trusted, long endOffset, long reportedEndOffset, int leader) {
+        public Recovery(List<Trusted> trusted, long endOffset, int leader) {
+            this(trusted, endOffset, 0, leader);
+        }
+    }
 
     /** @param targetLevel the highest level that a broker supports */
     record Upgrade(int featureLevel, int targetLevel) {}

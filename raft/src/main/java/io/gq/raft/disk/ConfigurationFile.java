@@ -260,6 +260,22 @@ public final class ConfigurationFile {
                 .isPresent();
     }
 
+    /** Replaces a stored configuration that is later than the entry. */
+    void rollBackTo(LogEntryProto entry) throws IOException {
+        if (read().filter(stored -> stored.getIndex() > entry.getIndex()).isPresent()) {
+            forgetKept();
+            Directories.replace(file, entry.toByteArray());
+            forgetOfSnapshot();
+        }
+    }
+
+    /** Only for an empty log without a checkpoint. Not durable until the directory is synced. */
+    void delete() throws IOException {
+        forgetKept();
+        forgetOfSnapshot();
+        Files.deleteIfExists(file);
+    }
+
     /** What is kept beside the file is of another time than what that is to hold from now on. */
     void forgetKept() throws IOException {
         Files.deleteIfExists(whole);

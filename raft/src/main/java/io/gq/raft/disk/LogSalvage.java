@@ -5,6 +5,7 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -16,6 +17,8 @@ import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +144,60 @@ public final class LogSalvage {
             new ConfigurationFile(directory).forgetOfSnapshot(); // not before: it may be what was moved
         }
         Directories.sync(directory);
+    }
+
+    /**
+     * Cuts the log, and continues it in the given term with a configuration that has a single member. Durable on return. After a crash in
+     * the middle it can be run again, on a new instance.
+     */
+    public void restart(LogPosition last, long term, RaftPeer member) throws IOException, DamagedReplicaException {
+        ConfigurationFile configuration = new ConfigurationFile(directory);
+        Place end = placeOf(last.index());
+        if (end != null && end.configuration() != null) {
+            // A later configuration would keep the cut from succeeding, and is about to be replaced anyway.
+            configuration.rollBackTo(configurationEntry(end.entry(), end.configuration()));
+        }
+        cut(last);
+        if (last.index() < 0) {
+            configuration.delete(); // it would have the index of the new one
+        }
+        // The term comes first, because a log must not hold an entry of a later term than the stored one.
+        Directories.replace(
+                directory.resolve(VoteFile.NAME),
+                VoteFile.encode(RaftStorageMetadata.valueOf(term, member.getId()))
+                        .array());
+        if (end == null || !end.entry().equals(last)) {
+            RaftLogFiles.deleteFrom(directory, 0); // the checkpoint covers what is left
+        }
+        append(configurationEntry(
+                new LogPosition(term, last.index() + 1),
+                RaftConfigurationProto.newBuilder()
+                        .addPeers(member.getRaftPeerProto())
+                        .build()));
+    }
+
+    private static LogEntryProto configurationEntry(LogPosition position, RaftConfigurationProto members) {
+        return LogEntryProto.newBuilder()
+                .setTerm(position.term())
+                .setIndex(position.index())
+                .setConfigurationEntry(members)
+                .build();
+    }
+
+    /** Must follow a cut, which leaves the open file without padding. */
+    private void append(LogEntryProto entry) throws IOException {
+        Optional<Path> open = RaftLogFiles.segments(directory).stream()
+                .filter(RaftLogFiles.Segment::open)
+                .map(RaftLogFiles.Segment::file)
+                .findFirst();
+        ByteBuffer before = open.isPresent() ? ByteBuffer.wrap(Files.readAllBytes(open.get())) : RaftLogFiles.magic();
+        ByteBuffer added = RaftLogFiles.encode(List.of(entry));
+        Directories.replace(
+                open.orElse(directory.resolve("log_inprogress_" + entry.getIndex())),
+                ByteBuffer.allocate(before.remaining() + added.remaining())
+                        .put(before)
+                        .put(added)
+                        .array());
     }
 
     private @Nullable Place lastPlace(RaftLogFiles.Segment file, long lastIndex) {

@@ -20,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
@@ -412,6 +413,11 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         } else if (event instanceof SnapshotRequest.Answer answer) {
             snapshot.onAnswer(answer);
         }
+    }
+
+    @Override
+    public boolean onFollowerTerm(long term) {
+        return VotingRights.endIfAbandoned(getServer(), term) || super.onFollowerTerm(term);
     }
 
     private void onAnswer(Sent sent, AppendEntriesReplyProto reply) {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,6 +155,99 @@ class RecoverPartitionsTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void shouldRecoverEverythingFromOneBrokerWhenTheOthersAreWipedOrReturnWithMore() {
+        try (ClusterFixture cluster = ClusterFixture.named("recover-survivor").start()) {
+            Topics topics = new Topics(cluster);
+            AdminTool admin = new AdminTool(cluster);
+            BrokerProcess survivor = cluster.node(1);
+            List<BrokerProcess> others = List.of(cluster.node(2), cluster.node(3));
+            topics.create(SYNCED, 1, 3);
+            topics.create(TOPIC, 1, 3, Map.of("durability", "replicated"));
+            topics.append(SYNCED, 0, bytes("first"));
+            topics.append(TOPIC, 0, bytes("first"));
+            assertThat(consumeOne(admin)).contains("first");
+            List.of(SYNCED, TOPIC, CoordinatorTopic.NAME).forEach(topics::awaitReplicasEqual);
+            int partitions = 2 + topics.info(CoordinatorTopic.NAME).getPartitionsCount();
+
+            others.forEach(BrokerProcess::kill);
+            others.forEach(BrokerProcess::wipe);
+            others.forEach(BrokerProcess::start);
+            awaitPlan(admin, "--controller", "--allow-missing");
+            Tool.Run refused = admin.run("recover-partitions", "--controller", "--yes");
+            assertThat(refused.err()).contains("GQ-1002 NO_QUORUM").contains("from node 1 alone with --allow-missing");
+            recover(admin, "--controller", "--allow-missing");
+            awaitPlans(admin, partitions, "--allow-missing");
+            recover(admin, "--allow-missing");
+            cluster.awaitReady();
+            assertThat(topics.append(SYNCED, 0, bytes("second"))).isEqualTo(1);
+            assertThat(consumeOne(admin)).as("the group's offset is kept").contains("second");
+            List.of(SYNCED, TOPIC, CoordinatorTopic.NAME).forEach(topics::awaitReplicasEqual);
+
+            survivor.kill();
+            assertThat(topics.append(SYNCED, 0, bytes("lost"))).isEqualTo(2);
+            assertThat(topics.append(SYNCED, 0, bytes("lost too"))).isEqualTo(3);
+            topics.create("lost", 1, 2);
+            others.forEach(BrokerProcess::kill);
+            survivor.start();
+            awaitPlan(admin, "--controller", "--survivor", "1");
+            recover(admin, "--controller", "--survivor", "1");
+            awaitPlans(admin, partitions, "--survivor", "1");
+            assertThat(awaitPlan(admin, SYNCED, "0", "--survivor", "1"))
+                    .contains("Records from offset 2 on are lost")
+                    .contains("NODES [2, 3] ARE ABANDONED");
+            recover(admin, "--survivor", "1");
+            assertThat(topics.append(SYNCED, 0, bytes("third"))).isEqualTo(2);
+
+            cluster.startAll();
+            List.of(SYNCED, TOPIC, CoordinatorTopic.NAME).forEach(topics::awaitReplicasEqual);
+            survivor.kill();
+            assertThat(topics.append(SYNCED, 0, bytes("fourth"))).isEqualTo(3);
+            assertThat(values(topics.leader(SYNCED, 0), SYNCED)).containsExactly("first", "second", "third", "fourth");
+            assertThat(consumeOne(admin)).contains("third");
+            assertThat(admin.run("list-topics").out()).contains(SYNCED).doesNotContain("lost");
+            assertThat(cluster.node(2).dataDir().resolve("raft/damaged")).isNotEmptyDirectory();
+        }
+    }
+
+    private static String consumeOne(AdminTool admin) {
+        Tool.Run consumed = admin.gq("consume", SYNCED, "--group", "readers", "--from-beginning", "--max", "1");
+        assertThat(consumed.exit()).as(consumed.toString()).isZero();
+        return consumed.out();
+    }
+
+    /** The survivor first has to notice that its leader is gone. */
+    private static String awaitPlan(AdminTool admin, String... arguments) {
+        return await("a plan")
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> recoverPartitions(admin, "--dry-run", arguments), run -> run.exit() == 0)
+                .out();
+    }
+
+    /** Waits until every partition has a survivor, which takes until the last leader has stepped down. */
+    private static void awaitPlans(AdminTool admin, int partitions, String... arguments) {
+        await("all plans")
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> recoverPartitions(admin, "--dry-run", arguments)
+                                .out()
+                                .lines()
+                                .filter(line -> line.endsWith("survives"))
+                                .count()
+                        == partitions);
+    }
+
+    private static void recover(AdminTool admin, String... arguments) {
+        Tool.Run done = recoverPartitions(admin, "--yes", arguments);
+        assertThat(done.exit()).as(done.toString()).isZero();
+        assertThat(done.out()).contains("Node 1 becomes the only replica");
+    }
+
+    private static Tool.Run recoverPartitions(AdminTool admin, String mode, String... arguments) {
+        return admin.run(Stream.concat(Stream.of("recover-partitions", mode), Stream.of(arguments))
+                .toArray(String[]::new));
+    }
+
     private static void giveUpOneMachine(ClusterFixture cluster, Topics topics, AdminTool admin) {
         cluster.killAll();
         cluster.brokers().forEach(broker -> broker.bootAs("third"));
@@ -161,11 +255,12 @@ class RecoverPartitionsTest {
         startDistrusted(cluster.node(2), 1);
 
         // Broker 1 started first, and may still be backing off from its attempts to connect to broker 2.
-        Tool.Run done = await("partition recovered")
+        await("both replicas respond")
                 .atMost(Duration.ofSeconds(30))
                 .until(
-                        () -> admin.run("recover-partitions", TOPIC, "0", "--allow-missing", "--yes"),
-                        run -> !run.err().contains("only the voters [1] respond"));
+                        () -> admin.run("recover-partitions", TOPIC, "0", "--allow-missing", "--dry-run"),
+                        run -> run.out().contains("NODES [3] ARE ABANDONED"));
+        Tool.Run done = admin.run("recover-partitions", TOPIC, "0", "--allow-missing", "--yes");
         assertThat(done.exit()).as(done.toString()).isZero();
         assertThat(done.out()).contains("NODES [3] ARE ABANDONED");
         assertThat(topics.append(TOPIC, 0, bytes("without the third"))).isEqualTo(21);

@@ -90,8 +90,15 @@ final class PooledElection {
                     server.getMemberId(), voter.getId(), round.getTerm(), last, phase == Phase.PRE_VOTE);
             CompletableFuture<?> unused = ((PeerTransport) server.getServerRpc())
                     .requestVoteAsync(request)
-                    .whenComplete((reply, failure) -> report(
-                            phase, round, failure == null ? ballot.count(voter.getId(), reply) : ballot.failed()));
+                    .whenComplete((reply, failure) -> {
+                        if (failure != null) {
+                            report(phase, round, ballot.failed());
+                        } else if (VotingRights.endIfAbandoned(server, reply.getTerm())) {
+                            stop(); // also after the round is decided
+                        } else {
+                            report(phase, round, ballot.count(voter.getId(), reply));
+                        }
+                    });
         }
     }
 

@@ -3,7 +3,7 @@ package org.apache.ratis.server.impl;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 
-/** What {@link PooledUpdater} needs from a state machine beyond the interface of Ratis. */
+/** What the classes of this package need from a state machine beyond the interface of Ratis. */
 public interface UpdatedMachine {
 
     /** Whether the entry can be applied now without waiting for a disk. */
@@ -23,4 +23,7 @@ public interface UpdatedMachine {
 
     /** Accepts such a checkpoint and returns its index, or -1 if there is none. May wait for the disk. */
     long adoptCheckpoint();
+
+    /** See {@link VotingRights#endIfAbandoned}. */
+    boolean endIfAbandoned(long term);
 }

@@ -75,6 +75,14 @@ public final class VotingRights {
         }
     }
 
+    /**
+     * Fences the replica if a peer's term belongs to a later {@link io.gq.core.replication.History}, and returns whether it does. Must
+     * precede every use of a peer's term: with that term, abandoned replicas could elect a leader that deposes the recovered one.
+     */
+    public static boolean endIfAbandoned(RaftServer.Division division, long term) {
+        return division.getStateMachine() instanceof UpdatedMachine machine && machine.endIfAbandoned(term);
+    }
+
     private static LogPosition dismissal(RaftServerImpl server) {
         return ((PooledRole) server.getRole()).dismissal();
     }

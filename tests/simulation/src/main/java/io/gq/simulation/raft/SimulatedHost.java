@@ -14,6 +14,7 @@ import io.gq.raft.GroupFailure;
 import io.gq.raft.GroupHost;
 import io.gq.raft.GroupReplica;
 import io.gq.raft.GroupTrust;
+import io.gq.raft.PayloadExamination;
 import io.gq.raft.Presence;
 import io.gq.raft.RaftConfig;
 import io.gq.raft.RaftEnvironment;
@@ -239,6 +240,16 @@ final class SimulatedHost implements GroupHost {
     @Override
     public GroupTrust distrusted() {
         return trust;
+    }
+
+    @Override
+    public void restartAlone(GroupId group, LogPosition expected, long knownTerm, PayloadExamination payloads) {
+        throw SimulatedTrust.recoveryLosesData();
+    }
+
+    @Override
+    public void leaderSeen(GroupId group, long term) {
+        throw SimulatedTrust.recoveryLosesData();
     }
 
     @Override

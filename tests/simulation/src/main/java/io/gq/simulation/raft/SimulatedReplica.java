@@ -178,6 +178,11 @@ final class SimulatedReplica implements GroupReplica {
     }
 
     @Override
+    public LogPosition lastEntry() {
+        return replica.log.last();
+    }
+
+    @Override
     public Optional<NodeId> votedFor() {
         return Optional.ofNullable(replica.stored.votedFor).map(PeerId::node);
     }

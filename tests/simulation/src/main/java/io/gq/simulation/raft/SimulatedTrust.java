@@ -48,7 +48,7 @@ record SimulatedTrust(Map<GroupId, StoredGroup> stored) implements GroupTrust {
         throw recoveryLosesData();
     }
 
-    private static AssertionError recoveryLosesData() {
+    static AssertionError recoveryLosesData() {
         return new AssertionError("A run must never need recover-partitions, which gives up acknowledged records.");
     }
 }
