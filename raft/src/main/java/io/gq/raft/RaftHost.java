@@ -76,6 +76,7 @@ public final class RaftHost implements GroupHost {
     private final AppendTimes appendTimes;
     private final WriteAheadLog wal;
     private final OpenGroups groups;
+    private final GroupHistories histories;
     private volatile boolean closing;
 
     private RaftHost(RaftNode node, RaftConfig config, RaftEnvironment environment, IoThreads io) throws IOException {
@@ -98,6 +99,7 @@ public final class RaftHost implements GroupHost {
         }
         wal.reclaim();
         this.groups = new OpenGroups(node, config, environment, io, files, wal, appendTimes);
+        this.histories = new GroupHistories(node, environment, files, groups, distrusted);
     }
 
     /** Without its registry and its groups, the server would take groups that it has voted in for new ones. */
@@ -259,7 +261,7 @@ public final class RaftHost implements GroupHost {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST, "founders: " + founders + " (expected: " + node.self() + " among them)");
         }
-        return start(group, factory, () -> {
+        Preparation preparation = () -> {
             if (dismissed && presence(group) == Presence.DISTRUSTED) {
                 wal.discard(group);
             } else {
@@ -272,7 +274,8 @@ public final class RaftHost implements GroupHost {
             }
             files.prepare(group, founders, factory, dismissed, dismissal);
             return readLog(group);
-        });
+        };
+        return start(group, factory, dismissed ? () -> histories.rebuild(group, dismissal, preparation) : preparation);
     }
 
     private Path current(GroupId group) {
@@ -284,7 +287,7 @@ public final class RaftHost implements GroupHost {
     }
 
     /** Gets a group's files ready, and returns its log. */
-    private interface Preparation {
+    interface Preparation {
         RecoveredLog run() throws IOException, DamagedReplicaException;
     }
 
@@ -315,6 +318,7 @@ public final class RaftHost implements GroupHost {
 
     private HostedGroup recover(GroupId group, RecoveredLog log, StateMachineFactory factory)
             throws IOException, DamagedReplicaException {
+        histories.checkOpening(group, log.vote().getTerm());
         LogTail tail = log.tail();
         StateMachine machine = factory.create(group);
         try {
@@ -382,6 +386,16 @@ public final class RaftHost implements GroupHost {
     @Override
     public DistrustedGroups distrusted() {
         return distrusted;
+    }
+
+    @Override
+    public void restartAlone(GroupId group, LogPosition expected, long knownTerm, PayloadExamination payloads) {
+        histories.restartAlone(group, expected, knownTerm, payloads);
+    }
+
+    @Override
+    public void leaderSeen(GroupId group, long term) {
+        histories.leaderSeen(group, term);
     }
 
     @Override
