@@ -115,7 +115,7 @@ public final class RecoverPartitionsCommand extends AdminCommand {
                     Map.of("partitions", List.of()),
                     "nothing to recover: no partition needs manual recovery"
                             + " (if one has no leader, run gq-admin why-no-leader;"
-                            + " if its replicas are lost, add --allow-missing)");
+                            + " if its other replicas are lost, name one with --survivor)");
             return ExitCodes.OK;
         }
         if (!common.json()) {
@@ -143,13 +143,13 @@ public final class RecoverPartitionsCommand extends AdminCommand {
         return leaderless.isEmpty() ? List.of(new TopicPartition(topic, 0)) : leaderless;
     }
 
-    /** Leaves out elections in progress, and partitions whose brokers are merely down unless the operator abandons those. */
+    /** Leaves out elections in progress, and partitions whose brokers are merely down unless the operator names a survivor. */
     private List<RecoveryPlan> stuck(Admin admin) {
         return Topics.includingInternal(admin).stream()
                 .flatMap(t -> leaderless(t).stream())
                 .flatMap(p -> plan(admin, p).stream())
-                .filter(plan -> allowMissing
-                        || survivor != null
+                .filter(plan -> survivor != null
+                        || (allowMissing && plan.replicas().stream().noneMatch(RecoveryText::isUnreachable))
                         || plan.replicas().stream().anyMatch(RecoveryText::mayNotVote))
                 .filter(this::isOnSurvivor)
                 .filter(plan -> plan.refusal()

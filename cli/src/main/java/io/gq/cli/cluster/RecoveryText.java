@@ -166,6 +166,10 @@ final class RecoveryText {
         return replica.role().equals("DISTRUSTED") || replica.role().equals("DAMAGED");
     }
 
+    static boolean isUnreachable(ReplicaDescription replica) {
+        return replica.role().equals("UNREACHABLE");
+    }
+
     private static List<Integer> nodes(RecoveryPlan plan, Predicate<ReplicaDescription> which) {
         return plan.replicas().stream()
                 .filter(which)

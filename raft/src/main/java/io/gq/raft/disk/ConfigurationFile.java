@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis' file has no checksum, and its second name is damaged together with it, so a checksum lies beside them ({@code
  * raft-meta.conf.sum}). A configuration in which a bit has flipped is not whole. The checksum speaks of one configuration, by its index:
  * of another one, which was written when the process died (a later one, or an earlier one while the log is applied anew from the checkpoint
- * on), and where there is none, as in an older version, only the form is looked at. So a flip in the index itself is not seen.
+ * on), and where there is none, as in an older version, only the form is looked at. {@link #checkIndex} notices a flip in the index itself.
  *
  * <p>One thread at a time changes it; others may read.
  */
@@ -129,6 +129,23 @@ public final class ConfigurationFile {
             Files.deleteIfExists(file);
         }
         Directories.sync(Directories.parent(file));
+    }
+
+    /**
+     * An index that is too high would hide later configurations. Up to the checkpoint there are none to hide; beyond it, either the checksum or
+     * the log must confirm the index. Follows {@link #mend}.
+     *
+     * @param logged the entries of the log that hold a configuration
+     */
+    public void checkIndex(List<LogEntryProto> logged, LogPosition checkpoint)
+            throws IOException, DamagedReplicaException {
+        long index = parse(file).map(LogEntryProto::getIndex).orElse(-1L);
+        if (index > checkpoint.index()
+                && sum().filter(known -> known.index() != index).isPresent()
+                && logged.stream().noneMatch(entry -> entry.getIndex() == index)) {
+            throw new DamagedReplicaException(
+                    "the configuration in " + file + " has the index " + index + ", at which the log holds none");
+        }
     }
 
     /**

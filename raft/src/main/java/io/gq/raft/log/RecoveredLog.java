@@ -76,6 +76,7 @@ public final class RecoveredLog {
     public void continueFrom(LogPosition checkpoint) throws IOException, DamagedReplicaException {
         ConfigurationFile configuration = new ConfigurationFile(directory);
         configuration.mend(tail, checkpoint);
+        configuration.checkIndex(configurations, checkpoint);
         configuration.restoreFromLog(configurations, checkpoint);
         tail = LogTail.EMPTY;
         TermIndex last = entries.last();

@@ -1,0 +1,68 @@
+package io.gq.raft.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.core.io.NioStorageFiles;
+import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.LogPosition;
+import io.gq.raft.log.RecoveredLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The checksum of the stored configuration does not cover its index. */
+final class ConfigurationIndexTest {
+    @TempDir
+    Path directory;
+
+    private static LogEntryProto configuration(long index) {
+        return LogEntryProto.newBuilder()
+                .setTerm(1)
+                .setIndex(index)
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addPeers(RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8("1-0000000000000001"))))
+                .build();
+    }
+
+    @BeforeEach
+    void store() throws IOException {
+        Files.write(
+                directory.resolve(VoteFile.NAME),
+                VoteFile.encode(RaftStorageMetadata.getDefault()).array());
+        Path log = Files.writeString(directory.resolve("log_inprogress_0"), "RaftLog1");
+        Files.write(
+                log,
+                RaftLogFiles.encode(List.of(configuration(0), configuration(1), configuration(2)))
+                        .array(),
+                StandardOpenOption.APPEND);
+        new ConfigurationFile(directory).written(configuration(1));
+    }
+
+    private void openWithStoredIndex(long index) throws IOException, DamagedReplicaException {
+        Files.write(directory.resolve(ConfigurationFile.NAME), configuration(index).toByteArray());
+        RecoveredLog.read(directory, 1 << 10, true, new NioStorageFiles()).continueFrom(LogPosition.NONE);
+    }
+
+    @Test
+    void shouldRejectAnIndexThatWouldHideLaterConfigurations() {
+        assertThatThrownBy(() -> openWithStoredIndex(1 | 64)).isInstanceOf(DamagedReplicaException.class);
+    }
+
+    @Test
+    void shouldAcceptAConfigurationThatWasWrittenJustBeforeACrash() throws Exception {
+        openWithStoredIndex(2);
+
+        assertThat(new ConfigurationFile(directory).read()).contains(configuration(2));
+    }
+}
