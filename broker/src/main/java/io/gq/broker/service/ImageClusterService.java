@@ -166,7 +166,12 @@ public final class ImageClusterService implements ClusterService {
     }
 
     private Leader reachable(LeaderTable.Leader leader, String listener) {
-        return new Leader(leader.node(), leader.term(), descriptions.address(images.image(), leader.node(), listener));
+        ClusterImage image = images.image();
+        return new Leader(
+                leader.node(),
+                leader.term(),
+                descriptions.address(image, leader.node(), listener),
+                image.broker(leader.node()).map(BrokerImage::rack).orElse(""));
     }
 
     private TopicMetadata unknown(String name) {

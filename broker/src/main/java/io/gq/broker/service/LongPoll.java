@@ -217,7 +217,8 @@ final class LongPoll {
         // Only a valid offset is redirected, or the consumer would never learn that it is out of range.
         Optional<NodeId> nearer = locality == null ? Optional.empty() : redirects.preferredReplica(locality, replica);
         if (nearer.isPresent()) {
-            return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null, nearer.get());
+            return new Fetched(
+                    NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null, nearer.get(), false);
         }
         if (wanted.offset() >= end(highWatermark, lastStable) || (bytesLeft == 0 && !first)) {
             return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null);
@@ -233,7 +234,14 @@ final class LongPoll {
         // Determined again, because the read may have passed the earlier value.
         lastStable = Math.min(replica.view().lastStableOffset(), slice.highWatermark());
         return new Fetched(
-                slice.batches(), slice.highWatermark(), lastStable, slice.logStartOffset(), slice.nextOffset(), null);
+                slice.batches(),
+                slice.highWatermark(),
+                lastStable,
+                slice.logStartOffset(),
+                slice.nextOffset(),
+                null,
+                null,
+                replica.view().isAbortMarker(slice.nextOffset() - 1));
     }
 
     private long end(long highWatermark, long lastStableOffset) {

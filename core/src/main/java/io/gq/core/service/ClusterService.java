@@ -97,8 +97,16 @@ public interface ClusterService {
             @Nullable TopicDescription topic,
             @Nullable BrokerException error) {}
 
-    /** @param address null if it is not known */
-    record Leader(NodeId node, long term, @Nullable Address address) {}
+    /**
+     * @param address null if it is not known
+     * @param rack empty if the broker has none
+     */
+    record Leader(NodeId node, long term, @Nullable Address address, String rack) {
+        /** On a broker without a rack. */
+        public Leader(NodeId node, long term, @Nullable Address address) {
+            this(node, term, address, "");
+        }
+    }
 
     record TopicLeaders(TopicId id, String name, List<PartitionLeader> partitions) {
         public TopicLeaders {

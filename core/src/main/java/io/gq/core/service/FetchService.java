@@ -70,6 +70,7 @@ public interface FetchService {
      * @param lastStableOffset the first offset of the oldest open transaction, or the high watermark if none is open
      * @param nextOffset where to go on
      * @param preferredReplica the follower from which a consumer with a {@link Locality} should continue; there are no batches then
+     * @param endsInAbort whether the last offset of the batches is the marker of an aborted transaction
      */
     record Fetched(
             ByteBuffer batches,
@@ -78,7 +79,8 @@ public interface FetchService {
             long logStartOffset,
             long nextOffset,
             @Nullable BrokerException error,
-            @Nullable NodeId preferredReplica) {
+            @Nullable NodeId preferredReplica,
+            boolean endsInAbort) {
 
         /** Without a redirect. */
         public Fetched(
@@ -88,7 +90,7 @@ public interface FetchService {
                 long logStartOffset,
                 long nextOffset,
                 @Nullable BrokerException error) {
-            this(batches, highWatermark, lastStableOffset, logStartOffset, nextOffset, error, null);
+            this(batches, highWatermark, lastStableOffset, logStartOffset, nextOffset, error, null, false);
         }
 
         /** For a partition without open transactions. */

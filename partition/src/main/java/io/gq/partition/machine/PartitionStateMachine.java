@@ -580,6 +580,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     }
 
     @Override
+    public boolean isAbortMarker(long offset) {
+        return tables.transactions().isAbortMarker(offset);
+    }
+
+    @Override
     public boolean readsFromMemory(long offset) {
         return offset >= Math.max(localStartOffset(), tables.transactions().abortedEnd())
                 && log().reader().readsFromMemory(offset);

@@ -58,6 +58,9 @@ public interface PartitionView {
     /** Like {@link #read}, but stops at the last stable offset and returns aborted batches without their records. */
     Slice readCommitted(long offset, int bytesMax);
 
+    /** Whether the offset is the marker of an aborted transaction. Needs no disk if {@link #readsFromMemory} is true for the offset. */
+    boolean isAbortMarker(long offset);
+
     /** Whether both kinds of read from the offset are expected to be quick, and to need no disk. */
     boolean readsFromMemory(long offset);
 

@@ -174,6 +174,17 @@ public final class TransactionTable implements FeatureTable {
         return next != null && new Decoder(next.value()).i64() <= batch.baseOffset();
     }
 
+    /** Whether an aborted transaction ends at this offset. Reads the disk only below {@link #abortedEnd}. */
+    public boolean isAbortMarker(long offset) {
+        long last = abortedEnd;
+        // A marker follows a record, so none has offset 0.
+        return offset > 0
+                && (offset == last
+                        || (offset < last
+                                && rows.first(key(ABORTED_BY_MARKER, offset), key(ABORTED_BY_MARKER, offset + 1))
+                                        != null));
+    }
+
     /**
      * Subtracts the aborted records from those in a range. The result is an estimate if a transaction spans an end of the range, but is
      * zero only if all were aborted. May read the disk.
