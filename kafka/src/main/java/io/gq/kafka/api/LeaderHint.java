@@ -5,9 +5,15 @@ import io.gq.core.service.ClusterService;
 import io.gq.core.service.TopicSpec;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
-/** A partition's leader, sent with a rejection so that the client can retry there without a Metadata request or backoff (KIP-951). */
-public record LeaderHint(int node, int epoch, Address address) {
+/**
+ * A partition's leader, sent with a rejection so that the client can retry there without a Metadata request or backoff (KIP-951).
+ *
+ * @param rack as in Metadata, because franz-go takes a different rack for a different broker and drops its connections
+ */
+public record LeaderHint(
+        int node, int epoch, Address address, @Nullable String rack) {
 
     /**
      * Returns the leader if it is known and has the client's listener.
@@ -20,6 +26,10 @@ public record LeaderHint(int node, int epoch, Address address) {
                 Optional.of(topicId).filter(id -> !id.equals(Uuid.ZERO_UUID)).map(TopicLookup::id), topic);
         return cluster.leader(context.principal(), context.listener(), spec, partition)
                 .flatMap(leader -> Optional.ofNullable(leader.address())
-                        .map(address -> new LeaderHint(leader.node().value(), (int) leader.term(), address)));
+                        .map(address -> new LeaderHint(
+                                leader.node().value(),
+                                (int) leader.term(),
+                                address,
+                                leader.rack().isEmpty() ? null : leader.rack())));
     }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -52,16 +53,18 @@ public final class FetchApi {
     private final long startNanos;
     private final FetchResponseData response = new FetchResponseData();
     private final List<Read> reads = new ArrayList<>();
+    private final ReturnToLeader returns;
     private boolean anyRejected;
 
     /** A partition that is passed to the service, and its place in the response. */
-    private record Read(FetchTopic topic, PartitionQuery query, PartitionData result) {}
+    private record Read(FetchTopic topic, PartitionQuery query, int leaderEpoch, PartitionData result) {}
 
     private FetchApi(KafkaEnvironment env, RequestContext context, FetchRequestData request) {
         this.env = env;
         this.context = context;
         this.request = request;
         this.config = env.config();
+        this.returns = new ReturnToLeader(env.services().cluster(), context);
         this.startNanos = env.nanoTime().getAsLong();
     }
 
@@ -138,6 +141,7 @@ public final class FetchApi {
                 reads.add(new Read(
                         topic,
                         new PartitionQuery(spec, partition.partition(), partition.fetchOffset(), bytesMax, 0, 0),
+                        partition.currentLeaderEpoch(),
                         result));
             } catch (BrokerException | ApiException e) {
                 reject(topic, result, e);
@@ -156,6 +160,7 @@ public final class FetchApi {
             Fetched fetched = partitions.get(i);
             if (fetched.error() != null) {
                 reject(read.topic(), read.result(), fetched.error());
+                redirectRejected(read);
                 continue;
             }
             // The service has removed aborted batches, so the client has none to skip.
@@ -174,7 +179,8 @@ public final class FetchApi {
             BatchRanges records = ReadFilter.apply(
                     fetched.batches(),
                     Math.min(read.query().bytesMax(), bytesLeft),
-                    GapReader.endOffset(fetched, query.isolation()));
+                    GapReader.endOffset(fetched, query.isolation()),
+                    fetched.endsInAbort() && request.isolationLevel() != READ_COMMITTED);
             // Only the first batch of a response may exceed the limits; librdkafka disconnects if a response is too
             // large.
             int size = records.sizeInBytes();
@@ -213,9 +219,19 @@ public final class FetchApi {
                                 .add(new NodeEndpoint()
                                         .setNodeId(hint.node())
                                         .setHost(hint.address().host())
-                                        .setPort(hint.address().port()));
+                                        .setPort(hint.address().port())
+                                        .setRack(hint.rack()));
                     }
                 });
+    }
+
+    /** The error stays, because the Java consumer leaves a follower on that, and would keep a preferred replica after a leader change. */
+    private void redirectRejected(Read read) {
+        if (!request.rackId().isEmpty()
+                && Errors.forCode(read.result().errorCode()).exception() instanceof RetriableException) {
+            returns.leader(read.query().topic().name(), read.query().partition(), read.leaderEpoch())
+                    .ifPresent(leader -> read.result().setPreferredReadReplica(leader.value()));
+        }
     }
 
     private static int clamp(int requested, int max) {

@@ -14,8 +14,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * Omits the stored batches that Kafka clients cannot read: those that wrap delayed records, and the empty ones that stand for removed
  * records and transaction markers.
  *
- * <p>Clients accept gaps between batches, but advance only past what they receive. If no batch can take them past omitted offsets, a commit
- * marker at the last of those does. Most clients skip it, but some hand it to the application, so it is the last resort.
+ * <p>Clients accept gaps between batches, but advance only past what they receive. If no batch can take them past omitted offsets, a
+ * transaction marker at the last of those does. Most clients skip it, but some hand it to the application, so it is the last resort.
  */
 final class ReadFilter {
     /** The controller allocates producer ids upwards from zero. */
@@ -28,8 +28,9 @@ final class ReadFilter {
      *
      * @param bytesMax exceeded only by the first batch that is kept
      * @param endOffset where the partition ends for this reader
+     * @param aborted whether the last batch ends an aborted transaction whose records this reader receives
      */
-    static BatchRanges apply(ByteBuffer stored, int bytesMax, long endOffset) {
+    static BatchRanges apply(ByteBuffer stored, int bytesMax, long endOffset, boolean aborted) {
         List<ByteBuffer> kept = new ArrayList<>();
         RecordBatch omittedLast = null;
         int keptBytes = 0;
@@ -49,7 +50,7 @@ final class ReadFilter {
             return new BatchRanges(List.of(stored.slice()));
         }
         if (omittedLast != null && (kept.isEmpty() || omittedLast.nextOffset() >= endOffset)) {
-            kept.add(marker(omittedLast));
+            kept.add(marker(omittedLast, aborted ? ControlRecordType.ABORT : ControlRecordType.COMMIT));
         }
         return new BatchRanges(kept);
     }
@@ -67,14 +68,14 @@ final class ReadFilter {
         return batch.control() || batch.recordsCount() == 0;
     }
 
-    private static ByteBuffer marker(RecordBatch omitted) {
+    private static ByteBuffer marker(RecordBatch omitted, ControlRecordType type) {
         return MemoryRecords.withEndTransactionMarker(
                         omitted.lastOffset(),
                         Math.max(0, omitted.baseTimestamp()),
                         omitted.leaderEpoch(),
                         MARKER_PRODUCER_ID,
                         (short) 0,
-                        new EndTransactionMarker(ControlRecordType.COMMIT, 0))
+                        new EndTransactionMarker(type, 0))
                 .buffer();
     }
 }

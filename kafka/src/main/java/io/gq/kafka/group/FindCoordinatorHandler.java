@@ -85,9 +85,10 @@ record FindCoordinatorHandler(KafkaGroupService groups, TransactionService trans
     }
 
     private static FindCoordinatorResponseData single(Coordinator found) {
+        // Kafka sets a message for a success only in these versions.
         return new FindCoordinatorResponseData()
                 .setErrorCode(found.errorCode())
-                .setErrorMessage(found.errorMessage())
+                .setErrorMessage(found.errorCode() == Errors.NONE.code() ? Errors.NONE.message() : found.errorMessage())
                 .setNodeId(found.nodeId())
                 .setHost(found.host())
                 .setPort(found.port());

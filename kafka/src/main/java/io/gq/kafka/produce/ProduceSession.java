@@ -238,7 +238,8 @@ final class ProduceSession {
                                 .add(new NodeEndpoint()
                                         .setNodeId(hint.node())
                                         .setHost(hint.address().host())
-                                        .setPort(hint.address().port()));
+                                        .setPort(hint.address().port())
+                                        .setRack(hint.rack()));
                     }
                 });
     }

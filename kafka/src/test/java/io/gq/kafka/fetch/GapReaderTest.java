@@ -58,7 +58,7 @@ class GapReaderTest {
                 .toList();
         FetchQuery query = new FetchQuery(partitions, Duration.ZERO, 0, bytesMax, ReadLevel.LEADER);
         return GapReader.readPast(query, read(logs, query).join(), rest -> read(logs, rest)).join().stream()
-                .map(fetched -> describe(ReadFilter.apply(fetched.batches(), bytesMax, fetched.highWatermark())
+                .map(fetched -> describe(ReadFilter.apply(fetched.batches(), bytesMax, fetched.highWatermark(), false)
                         .join()
                         .buffer()))
                 .toList();

@@ -105,6 +105,11 @@ final class GroupSamples {
                                     ? response.port()
                                     : response.coordinators().get(0).port()));
         });
+        if (version >= 1 && version < 4) {
+            assertThat(client.call(request, version, FindCoordinatorResponseData.class)
+                            .errorMessage())
+                    .isEqualTo("NONE");
+        }
     }
 
     static JoinGroupRequestData joinRequest(String group, String member) {

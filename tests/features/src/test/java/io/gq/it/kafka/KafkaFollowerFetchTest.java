@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -31,6 +33,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -149,6 +152,54 @@ class KafkaFollowerFetchTest {
     }
 
     @Test
+    void shouldNameTheLeaderAsPreferredReplicaOnceTheFollowersReplicaIsRemoved() {
+        RecordRequests topic = topic("removed", "one");
+        try (var consumer = TextClients.consumer(cluster.kafkaBootstrap(), "removed", Map.of("client.rack", "c"))) {
+            assertThat(TextClients.readTo(consumer, 1)).hasSize(1);
+            get(admin.alterPartitionReassignments(Map.of(
+                            new TopicPartition("removed", 0), Optional.of(new NewPartitionReassignment(List.of(1)))))
+                    .all());
+
+            eventually(() -> {
+                int epoch = fetch(follower, topic.fetch(1)).currentLeader().leaderEpoch();
+                assertThat(epoch).isPositive();
+                for (int version : List.of(11, VERSION)) {
+                    try (RawKafkaClient client = new RawKafkaClient(follower.kafkaAddress())) {
+                        assertSentToTheLeader(
+                                only(client.call(inRackC(topic, epoch), version, FetchResponseData.class)));
+                    }
+                }
+                // These consumers must refresh their metadata, which librdkafka omits after a redirect.
+                assertThat(fetch(follower, inRackC(topic, epoch - 1)).preferredReadReplica())
+                        .isEqualTo(-1);
+                assertThat(fetch(follower, inRackC(topic, epoch).setRackId("")).preferredReadReplica())
+                        .isEqualTo(-1);
+            });
+            produce("removed", "two");
+            assertThat(TextClients.readTo(consumer, 2))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("two");
+        }
+    }
+
+    @Test
+    void shouldIncludeTheRackInLeaderHints() {
+        RecordRequests topic = topic("hinted", "one");
+
+        eventually(() -> {
+            try (RawKafkaClient client = new RawKafkaClient(follower.kafkaAddress())) {
+                var produce = topic.produce(0, RecordRequests.batch(1).build());
+                assertThat(client.call(produce, 12, ProduceResponseData.class).nodeEndpoints())
+                        .extracting(ProduceResponseData.NodeEndpoint::rack)
+                        .containsExactly("a");
+            }
+            assertThat(call(follower, topic.fetch(0)).nodeEndpoints())
+                    .extracting(FetchResponseData.NodeEndpoint::rack)
+                    .containsExactly("a");
+        });
+    }
+
+    @Test
     void shouldWaitForAnOffsetThatTheFollowerHasNotApplied() {
         RecordRequests topic = topic("ahead", "one");
 
@@ -257,8 +308,8 @@ class KafkaFollowerFetchTest {
             cluster.node(2).pause();
 
             assertThat(error(only(consumer.receive(FetchResponseData.class)))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-            eventually(() -> assertThat(error(fetch(follower, topic.fetch(0).setRackId("c"))))
-                    .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER));
+            eventually(
+                    () -> assertSentToTheLeader(fetch(follower, topic.fetch(0).setRackId("c"))));
 
             eventually(KafkaFollowerFetchTest::assertDisconnectsWithoutACoordinator);
             try (RawKafkaClient withoutRack = new RawKafkaClient(follower.kafkaAddress())) {
@@ -283,6 +334,17 @@ class KafkaFollowerFetchTest {
         eventually(() -> assertServes(follower, topic.fetch(0).setRackId("c")));
     }
 
+    private static FetchRequestData inRackC(RecordRequests topic, int leaderEpoch) {
+        FetchRequestData request = topic.fetch(1).setRackId("c");
+        request.topics().get(0).partitions().get(0).setCurrentLeaderEpoch(leaderEpoch);
+        return request;
+    }
+
+    private static void assertSentToTheLeader(PartitionData rejected) {
+        assertThat(error(rejected)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(rejected.preferredReadReplica()).isEqualTo(1);
+    }
+
     private static void assertDisconnectsWithoutACoordinator() {
         FindCoordinatorRequestData request = new FindCoordinatorRequestData().setKey("readers");
         try (RawKafkaClient client = new RawKafkaClient(follower.kafkaAddress())) {
@@ -300,8 +362,11 @@ class KafkaFollowerFetchTest {
                 .topicId(name));
         produce(name, values);
         RecordRequests topic = new RecordRequests(name, id);
-        eventually(() -> assertThat(fetch(leader, topic.fetch(0).setRackId("c")).preferredReadReplica())
-                .isEqualTo(3));
+        eventually(() -> {
+            PartitionData redirect = fetch(leader, topic.fetch(0).setRackId("c"));
+            assertThat(error(redirect)).isEqualTo(Errors.NONE);
+            assertThat(redirect.preferredReadReplica()).isEqualTo(3);
+        });
         return topic;
     }
 

@@ -5,6 +5,7 @@ import static io.gq.it.kafka.TextClients.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.it.cluster.RawKafkaClient;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -14,6 +15,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,6 +45,35 @@ class KafkaTransactionsTest {
                             .producerEpoch())
                     .as("with transaction.version=2, every transaction has its own epoch")
                     .isEqualTo(2);
+        }
+    }
+
+    @Test
+    void shouldEndThePartitionWithAMarkerOfTheTransactionsOutcome() {
+        try (KafkaProducer<String, String> producer = producer()) {
+            write(producer, "aborted");
+            producer.abortTransaction();
+            assertThat(lastMarker(IsolationLevel.READ_UNCOMMITTED)).isEqualTo(ControlRecordType.ABORT);
+            assertThat(read(IsolationLevel.READ_UNCOMMITTED)).containsExactly("aborted");
+            assertThat(lastMarker(IsolationLevel.READ_COMMITTED))
+                    .as("this consumer receives nothing to abort")
+                    .isEqualTo(ControlRecordType.COMMIT);
+
+            write(producer, "committed");
+            producer.commitTransaction();
+            assertThat(lastMarker(IsolationLevel.READ_UNCOMMITTED)).isEqualTo(ControlRecordType.COMMIT);
+        }
+    }
+
+    private ControlRecordType lastMarker(IsolationLevel isolation) {
+        try (RawKafkaClient client = new RawKafkaClient(KafkaTestBroker.address())) {
+            var request = RecordRequests.of(topic).fetch(0).setIsolationLevel(isolation.id());
+            var response = client.call(request, 16, FetchResponseData.class);
+            var records = (MemoryRecords)
+                    response.responses().get(0).partitions().get(0).records();
+            var last = records.lastBatch().orElseThrow();
+            assertThat(last.isControlBatch()).isTrue();
+            return ControlRecordType.parse(last.iterator().next().key());
         }
     }
 
