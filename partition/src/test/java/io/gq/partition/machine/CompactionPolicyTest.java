@@ -23,7 +23,7 @@ class CompactionPolicyTest {
         assertThat(lookAfter(0)).isEqualTo(active);
         log.policy(policy(0, Long.MAX_VALUE, 0));
         assertThat(lookAfter(59)).isEqualTo(active);
-        assertThat(lookAfter(2)).isEqualTo(20);
+        assertThat(lookAfter(2)).isEqualTo(19);
     }
 
     @Test
@@ -34,7 +34,7 @@ class CompactionPolicyTest {
         lookAfter(0);
         assertThat(lookAfter(61)).isEqualTo(40);
 
-        log.fill(11);
+        log.fill(12);
         lookAfter(0);
         assertThat(lookAfter(61)).isEqualTo(81);
     }

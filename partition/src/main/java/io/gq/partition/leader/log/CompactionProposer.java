@@ -23,6 +23,7 @@ public final class CompactionProposer {
     private final PartitionStateMachine machine;
     private final LeaderContext leader;
     private final int commandBytes;
+    private final LastRecord lastRecord;
     private final AtomicBoolean inFlight = new AtomicBoolean();
     private final Waiting dirty = new Waiting();
     private final Waiting active = new Waiting();
@@ -32,6 +33,7 @@ public final class CompactionProposer {
         this.leader = leader;
         this.machine = leader.machine();
         this.commandBytes = commandBytes;
+        this.lastRecord = new LastRecord(machine);
     }
 
     /**
@@ -55,6 +57,10 @@ public final class CompactionProposer {
         long wanted = Math.min(
                 Math.min(overdue ? machine.highWatermark() : closedEnd(nowMs), oldEnough(policy, nowMs)),
                 machine.queues().firstHeldOffset().orElse(Long.MAX_VALUE));
+        if (!overdue && wanted > dirtyFrom) {
+            // Some programs are ready only once they have read the last record, which may be a tombstone.
+            wanted = Math.min(wanted, lastRecord.compactionLimit(dirtyFrom));
+        }
         if (!isDue(policy, overdue, dirtyFrom, wanted)) {
             return Optional.empty();
         }
