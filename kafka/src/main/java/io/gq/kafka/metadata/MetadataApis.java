@@ -103,7 +103,7 @@ public final class MetadataApis {
         }
         return byNames(context, names).thenCompose(response -> {
             List<String> missing = response.topics().stream()
-                    .filter(MetadataApis::isUnknown)
+                    .filter(MetadataApis::isCreatable)
                     .map(MetadataResponseTopic::name)
                     .toList();
             return missing.isEmpty()
@@ -147,7 +147,7 @@ public final class MetadataApis {
                             MetadataResponseData response =
                                     response(context, ClusterView.of(cluster, context, names), names);
                             response.topics().stream()
-                                    .filter(MetadataApis::isUnknown)
+                                    .filter(MetadataApis::isCreatable)
                                     .forEach(topic -> {
                                         int index = created.indexOf(topic.name());
                                         topic.setErrorCode(creationError(index < 0 ? Errors.NONE : errors.get(index))
@@ -173,8 +173,9 @@ public final class MetadataApis {
         };
     }
 
-    private static boolean isUnknown(MetadataResponseTopic topic) {
-        return topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code();
+    private static boolean isCreatable(MetadataResponseTopic topic) {
+        return topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
+                && TopicName.allowsAutoCreation(topic.name());
     }
 
     /** Such a topic is hidden as a whole, because producers would hash keys over too few partitions if only the led ones were listed. */
