@@ -18,6 +18,7 @@ import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
+import io.gq.core.TopicName;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicService;
 import io.gq.core.time.Waits;
@@ -80,6 +81,7 @@ public final class ClusterLetterTopic implements LetterTopic {
     @Override
     public Info findOrCreate() {
         if (find().isEmpty()) {
+            TopicName.checkAutoCreation(name());
             blocking.await(cluster.topics().create(Principal.ANONYMOUS, newTopic(name()), cluster.timeout()));
             LOG.warn("created a missing dead-letter topic queue={} topic={}", queue.name(), name());
         }

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, alters, deletes and lists queues, as specified by {@link QueueService}. Thread-safe. */
@@ -76,6 +77,9 @@ final class QueueAdmin {
             throw QueueChecks.invalid("dead_letter_topic", queue.topic(), "a topic other than the queue's");
         }
         ClusterImage image = images.ready();
+        Stream.of(queue.topic(), queue.deadLetterTopic())
+                .filter(topic -> image.topic(topic).isEmpty())
+                .forEach(TopicName::checkAutoCreation);
         int partitions = image.topic(queue.topic())
                 .map(topic -> topic.partitions().size())
                 .orElse(partitionsIfMissing);

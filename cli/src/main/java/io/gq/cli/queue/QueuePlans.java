@@ -12,6 +12,7 @@ import io.gq.client.admin.TopicDescription;
 import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueDescription;
 import io.gq.core.ErrorCode;
+import io.gq.core.TopicName;
 import io.gq.core.queue.JobTopics;
 import io.gq.core.queue.QueuePolicy;
 import java.time.Duration;
@@ -49,6 +50,7 @@ public final class QueuePlans {
         Change change = new Change("create " + (queue.jobs() ? "job queue " : "queue ") + queue.name() + " over topic "
                 + queue.topic() + QueueText.of(queue.range()));
         if (partitions != null && Topics.find(admin, queue.topic()).isEmpty()) {
+            TopicName.checkAutoCreation(queue.topic());
             int count = admin.validateTopic(new NewTopic(queue.topic(), partitions, 0, Map.of()))
                     .partitions()
                     .size();
@@ -65,6 +67,7 @@ public final class QueuePlans {
     private static void checkDeadLetterTopic(Admin admin, String name, Change change) {
         Optional<TopicDescription> topic = Topics.find(admin, name);
         if (topic.isEmpty()) {
+            TopicName.checkAutoCreation(name);
             change.with("new dead-letter topic "
                     + admin.validateTopic(new NewTopic(name, 1, 0, Map.of())).name());
         } else if (topic.get().config().getOrDefault("cleanup_policy", "").contains("compact")) {

@@ -6,6 +6,7 @@ import io.gq.controller.image.TopicImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.TopicName;
 import io.gq.core.route.Route;
 import java.util.Map;
 
@@ -55,7 +56,11 @@ public final class CompactionRules {
         }
     }
 
+    /** A dead-letter topic must not be compacted. If it is missing, brokers must be allowed to create it. */
     public static void checkDeadLetterTopic(ClusterImage image, String topic) {
+        if (image.topic(topic).isEmpty()) {
+            TopicName.checkAutoCreation(topic);
+        }
         boolean compacted = image.topic(topic)
                 .map(found -> TopicConfig.inForce(found.config(), TopicConfig.DEFAULTS))
                 .filter(config -> config.cleanup().compacts())

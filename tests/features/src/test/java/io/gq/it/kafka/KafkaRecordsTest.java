@@ -29,6 +29,10 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +89,37 @@ class KafkaRecordsTest {
                     .containsOnly(List.of("key", value, "1234 [h=1, h=2]"));
             assertThat(viaSdk.get(2).value()).isNull();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"__consumer_offsets", "__transaction_state", "__share_group_state"})
+    void shouldNeverCreateKafkasInternalTopicsAutomatically(String name) {
+        String ordinary = KafkaTestBroker.unusedName();
+        try (RawKafkaClient client = new RawKafkaClient(address())) {
+            for (List<String> names : List.of(List.of(name), List.of(name, ordinary))) {
+                var request = new MetadataRequestData()
+                        .setTopics(names.stream()
+                                .map(one -> new MetadataRequestTopic().setName(one))
+                                .toList());
+                assertThat(client.call(request, 12, MetadataResponseData.class)
+                                .topics()
+                                .find(name)
+                                .errorCode())
+                        .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+            }
+        }
+        assertThatThrownBy(() -> gq.queues().createWithTopic(NewQueue.over(name, ordinary), 1))
+                .hasMessageContaining("never created automatically");
+        assertThatThrownBy(() -> gq.queues()
+                        .create(NewQueue.builder(ordinary)
+                                .topic(ordinary)
+                                .deadLetterTopic(name)
+                                .build()))
+                .hasMessageContaining("never created automatically");
+
+        assertThat(get(KafkaTestBroker.admin().listTopics().names()))
+                .contains(ordinary)
+                .doesNotContain(name);
     }
 
     @ParameterizedTest
