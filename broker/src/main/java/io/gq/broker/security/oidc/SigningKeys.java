@@ -10,12 +10,17 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import java.text.ParseException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The keys of a JWK set that can verify RSA and ECDSA signatures. Immutable. */
@@ -27,6 +32,9 @@ public final class SigningKeys {
 
     static final String NONE_USABLE =
             "The JWK set has no EC key, and no RSA key of at least " + RSA_BITS_MIN + " bits.";
+
+    /** Checked before a key is parsed, because an issuer's fixed keys are stored as given, including those that are skipped. */
+    private static final Set<String> SECRET_PARAMETERS = Set.of("d", "p", "q", "dp", "dq", "qi", "oth", "k", "priv");
 
     /** A token without a key id is tried with each. */
     private static final int COUNT_MAX = 100;
@@ -65,13 +73,8 @@ public final class SigningKeys {
 
     /** As {@link #parse}, but accepts a set without usable keys, with which a provider withdraws its last one. */
     public static SigningKeys published(String jwkSet) {
-        List<JWK> all;
-        try {
-            all = JWKSet.parse(jwkSet).getKeys();
-        } catch (ParseException | RuntimeException e) {
-            throw unusable("The keys are not a JWK set, which is a JSON object with an array named keys.");
-        }
-        if (all.stream().anyMatch(JWK::isPrivate)) {
+        List<Map<?, ?>> all = members(jwkSet);
+        if (all.stream().anyMatch(key -> SECRET_PARAMETERS.stream().anyMatch(name -> key.get(name) != null))) {
             throw unusable("The JWK set contains a private or symmetric key. Give only public keys.");
         }
         List<Key> usable = all.stream().flatMap(SigningKeys::usable).toList();
@@ -81,11 +84,29 @@ public final class SigningKeys {
         return new SigningKeys(usable);
     }
 
-    private static Stream<Key> usable(JWK jwk) {
-        if (jwk.getKeyUse() != null && !jwk.getKeyUse().equals(KeyUse.SIGNATURE)) {
-            return Stream.empty();
-        }
+    private static List<Map<?, ?>> members(String jwkSet) {
         try {
+            List<Map<?, ?>> members = new ArrayList<>();
+            for (Object member :
+                    Objects.requireNonNull(JSONObjectUtils.getJSONArray(JSONObjectUtils.parse(jwkSet), "keys"))) {
+                if (member instanceof Map<?, ?> key) {
+                    members.add(key);
+                }
+            }
+            return members;
+        } catch (ParseException | RuntimeException e) {
+            throw unusable("The keys are not a JWK set, which is a JSON object with an array named keys.");
+        }
+    }
+
+    private static Stream<Key> usable(Map<?, ?> member) {
+        Map<String, Object> parameters = new HashMap<>();
+        member.forEach((name, value) -> parameters.put(String.valueOf(name), value));
+        try {
+            JWK jwk = JWK.parse(parameters);
+            if (jwk.getKeyUse() != null && !jwk.getKeyUse().equals(KeyUse.SIGNATURE)) {
+                return Stream.empty();
+            }
             String thumbprint = jwk.computeThumbprint().toString();
             if (jwk instanceof RSAKey rsa
                     && rsa.getModulus().decodeToBigInteger().bitLength() >= RSA_BITS_MIN) {
@@ -94,8 +115,8 @@ public final class SigningKeys {
             return jwk instanceof ECKey ec
                     ? Stream.of(new Key(jwk, thumbprint, new ECDSAVerifier(ec)))
                     : Stream.empty();
-        } catch (JOSEException e) {
-            return Stream.empty(); // one unsupported key must not make the others unusable
+        } catch (ParseException | JOSEException | RuntimeException e) {
+            return Stream.empty(); // one malformed or unsupported key must not make the others unusable
         }
     }
 
