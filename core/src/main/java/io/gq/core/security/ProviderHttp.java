@@ -9,7 +9,6 @@ import io.gq.core.tls.Trust;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,6 +22,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,16 +43,22 @@ public final class ProviderHttp {
 
     private final Optional<Path> caFile;
     private final Duration timeout;
+    private final ProviderProxy proxy;
     private byte[] authorities = {};
     private @Nullable HttpClient client;
 
     /** @param caFile certificates in PEM format that are trusted besides the system's; read before each request */
     public ProviderHttp(Optional<Path> caFile, Duration timeout) {
+        this(caFile, timeout, System.getenv());
+    }
+
+    ProviderHttp(Optional<Path> caFile, Duration timeout, Map<String, String> environment) {
+        this.proxy = new ProviderProxy(environment);
         this.caFile = caFile;
         this.timeout = timeout;
     }
 
-    /** Fails with NOT_READY if no complete response arrives, and throws INVALID_CONFIG if the CA file is unusable. */
+    /** Fails with NOT_READY if no complete response arrives, and throws INVALID_CONFIG if the CA file or the proxy's URL is unusable. */
     public CompletableFuture<Response> send(HttpRequest.Builder builder, Scheduler timer) {
         HttpRequest request = builder.timeout(timeout).build();
         CompletableFuture<Response> response = start(request);
@@ -86,6 +92,8 @@ public final class ProviderHttp {
 
     /** Failing the result closes the connection. */
     private CompletableFuture<Response> start(HttpRequest request) {
+        var unusedProxies =
+                proxy.select(request.uri()); // the client would report an unusable one as a failure to retry
         CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(request, info -> new LimitedBody());
         CompletableFuture<Response> response =
                 exchange.thenApply(received -> new Response(received.statusCode(), received.body()));
@@ -94,7 +102,8 @@ public final class ProviderHttp {
     }
 
     private BrokerException unanswered(HttpRequest request, Throwable failure) {
-        return new BrokerException(ErrorCode.NOT_READY, explain(request.uri(), failure), failure);
+        return new BrokerException(
+                ErrorCode.NOT_READY, explain(request.uri(), failure) + proxy.remark(request.uri()), failure);
     }
 
     private synchronized HttpClient client() {
@@ -103,8 +112,8 @@ public final class ProviderHttp {
             if (client == null || !Arrays.equals(current, authorities)) {
                 HttpClient.Builder builder = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(timeout);
-                Optional.ofNullable(ProxySelector.getDefault()).ifPresent(builder::proxy);
+                        .connectTimeout(timeout)
+                        .proxy(proxy);
                 if (caFile.isPresent()) {
                     builder.sslContext(Trust.systemAnd(new String(current, UTF_8)));
                 }

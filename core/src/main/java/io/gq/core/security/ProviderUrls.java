@@ -11,6 +11,10 @@ public final class ProviderUrls {
 
     private ProviderUrls() {}
 
+    static boolean isLoopback(URI url) {
+        return LOOPBACK.matcher(url.getHost()).matches();
+    }
+
     /**
      * Returns the URL if it uses HTTPS, or HTTP on loopback.
      *
@@ -27,8 +31,7 @@ public final class ProviderUrls {
                     && parsed.getRawFragment() == null
                     && parsed.getPort() <= 0xffff
                     && ("https".equals(parsed.getScheme())
-                            || ("http".equals(parsed.getScheme())
-                                    && LOOPBACK.matcher(parsed.getHost()).matches()))) {
+                            || ("http".equals(parsed.getScheme()) && isLoopback(parsed)))) {
                 return parsed;
             }
         } catch (URISyntaxException e) {
