@@ -44,7 +44,8 @@ final class IssuerOptions {
     @Option(
             names = "--user-claim",
             paramLabel = "CLAIM",
-            description = "The claim that names the user, as a name or a JSON pointer. Default: sub.")
+            description =
+                    "The claim that names the user, as a name or a JSON pointer. Use oid for Microsoft Entra ID, and a custom claim for Okta. Default: sub.")
     @Nullable
     String userClaim;
 

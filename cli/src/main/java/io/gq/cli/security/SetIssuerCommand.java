@@ -13,6 +13,7 @@ import io.gq.core.security.AclFilter;
 import io.gq.core.security.Issuer;
 import io.gq.core.security.IssuerDescription;
 import io.gq.core.security.Permission;
+import io.gq.core.security.UserClaims;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,6 +61,7 @@ public final class SetIssuerCommand extends SecurityCommand {
                 .filter(issuer -> issuer.alias().equals(alias))
                 .findFirst();
         Issuer issuer = options.applyTo(alias, before, message -> common.remark(terminal, message));
+        UserClaims.warning(issuer).ifPresent(warning -> common.remark(terminal, "Warning: " + warning));
         if (dryRun.requested()) {
             return planned(change(security, before, issuer));
         }

@@ -10,6 +10,7 @@ import io.gq.core.security.SignInException;
 import io.gq.core.security.SignInException.Reason;
 import io.gq.core.security.SignInService.Started;
 import io.gq.core.security.Tokens;
+import io.gq.core.security.UserClaims;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
@@ -24,9 +25,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The console's authorization-code flow with PKCE. Its results fail with a {@link SignInException}. Thread-safe; no method blocks. */
 public final class CodeFlow {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CodeFlow.class);
 
     /** Anyone can make the broker present a code to the provider. */
     public static final int REDEMPTIONS_MAX = 32;
@@ -66,7 +71,19 @@ public final class CodeFlow {
         return explained(completedFuture(cookie)
                 .thenApply(same -> pendings.resume(cookie, response.getOrDefault("state", "")))
                 .thenCompose(pending -> redeem(pending, messages.code(response))
-                        .thenCompose(token -> verifier.verifyIdToken(token, client, pending.nonce()))));
+                        .thenCompose(token -> verifier.verifyIdToken(token, client, pending.nonce())))
+                .thenApply(this::checkUserClaim));
+    }
+
+    /** An issuer from the REST API, a restore or an earlier version has not passed the same check in the CLI. */
+    private Identity checkUserClaim(Identity identity) {
+        UserClaims.warning(identity.issuer())
+                .ifPresent(warning -> LOG.warn(
+                        "ambiguous user claim issuer={} user={}: {}",
+                        identity.issuer().alias(),
+                        identity.user(),
+                        warning));
+        return identity;
     }
 
     private CompletableFuture<String> redeem(Pending pending, String code) {

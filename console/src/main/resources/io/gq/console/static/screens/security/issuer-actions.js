@@ -20,7 +20,12 @@ const FIELDS = {
   url: { label: 'Issuer URL', required: true, help: 'The claim iss of its tokens, exactly.' },
   audiences: { label: 'Audiences', type: 'textarea', required: true, half: true, help: 'Values of aud, one per line.' },
   required: { label: 'Required claims', type: 'textarea', half: true, help: 'CLAIM=VALUE, one per line.' },
-  user: { label: 'User claim', required: true, half: true, help: 'A name or a JSON pointer.' },
+  user: {
+    label: 'User claim',
+    required: true,
+    half: true,
+    help: 'A name or a JSON pointer. Use oid for Microsoft Entra ID, and a custom claim for Okta.',
+  },
   roles: { label: 'Roles claim', placeholder: 'None', half: true, help: 'Such as groups or /realm_access/roles.' },
   lifetime: { label: 'Maximum token lifetime', required: true, half: true },
   skew: { label: 'Clock skew', required: true, half: true },
