@@ -132,7 +132,7 @@ listeners:
 # Limits that apply to each gRPC listener. The connection limit and the idle and handshake timeouts also apply to each
 # Kafka listener.
 server:
-  # Maximum number of open connections. Further connections are closed immediately.
+  # Maximum number of open connections. Further connections are rejected, except for health checks and metrics.
   connections_max: 10000
   # Maximum number of concurrent calls per connection.
   calls_per_connection_max: 256

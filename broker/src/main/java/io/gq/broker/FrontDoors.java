@@ -72,7 +72,8 @@ final class FrontDoors {
                             health,
                             config.http().metricsEnabled()
                                     ? Map.of(config.http().metricsPath(), runtime.metrics()::scrape)
-                                    : Map.of()));
+                                    : Map.of()),
+                    runtime.metrics().frontDoor()::connectionRefused);
         } catch (IOException e) {
             throw GrpcFrontDoor.bindFailure(listener, e);
         }

@@ -22,7 +22,6 @@ import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,12 +45,12 @@ public final class HttpListener {
     private final HttpSettings settings;
     private final MonitoringPages monitoring;
     private final StaticFiles files = new StaticFiles();
-    private final AtomicInteger connections = new AtomicInteger();
     private final Vertx vertx;
+    private final ConnectionLimit connections;
     private volatile int port;
     private volatile @Nullable ApiRouter api;
 
-    private HttpListener(HttpSettings settings, MonitoringPages monitoring) {
+    private HttpListener(HttpSettings settings, MonitoringPages monitoring, Runnable refusals) {
         this.settings = settings;
         this.monitoring = monitoring;
         this.vertx = Vertx.vertx(new VertxOptions()
@@ -62,16 +61,24 @@ public final class HttpListener {
                 .setFileSystemOptions(new FileSystemOptions()
                         .setClassPathResolvingEnabled(false)
                         .setFileCachingEnabled(false)));
+        this.connections = new ConnectionLimit(vertx, settings.connectionsMax(), refusals);
+    }
+
+    /** Starts a listener that does not count the connections that it rejects. */
+    public static HttpListener start(HttpSettings settings, MonitoringPages monitoring) throws IOException {
+        return start(settings, monitoring, () -> {});
     }
 
     /**
+     * @param refusals called for each connection that is rejected at the limit
      * @throws IOException if the address cannot be bound
      * @throws BrokerException INVALID_CONFIG if the TLS files are unusable
      */
-    public static HttpListener start(HttpSettings settings, MonitoringPages monitoring) throws IOException {
+    public static HttpListener start(HttpSettings settings, MonitoringPages monitoring, Runnable refusals)
+            throws IOException {
         InetSocketAddress address = new InetSocketAddress(
                 InetAddress.getByName(settings.bind().host()), settings.bind().port());
-        HttpListener listener = new HttpListener(settings, monitoring);
+        HttpListener listener = new HttpListener(settings, monitoring, refusals);
         try {
             listener.listen(address);
             return listener;
@@ -115,12 +122,10 @@ public final class HttpListener {
 
     private void admit(HttpConnection connection) {
         connection.exceptionHandler(HttpListener::logFailure).closeHandler(closed -> {
-            connections.decrementAndGet();
+            connections.closed(connection);
             Optional.ofNullable(api).ifPresent(router -> router.closed(connection));
         });
-        if (connections.incrementAndGet() > settings.connectionsMax()) {
-            connection.close();
-        }
+        connections.opened(connection);
     }
 
     private static void logFailure(Throwable failure) {
@@ -130,6 +135,9 @@ public final class HttpListener {
     private void handle(HttpServerRequest request) {
         String path = requireNonNullElse(request.path(), "");
         request.response().putHeader("Cache-Control", "no-store");
+        if (!connections.admits(request, monitoring.has(path))) {
+            return;
+        }
         boolean home = path.equals("/console") || (path.equals("/") && settings.access() != HttpSettings.Access.OFF);
         if (monitoring.has(path) || !(home || path.startsWith(CONSOLE) || path.startsWith("/api/"))) {
             monitoring.handle(request, path);
