@@ -58,7 +58,7 @@ public final class ProviderHttp {
         this.timeout = timeout;
     }
 
-    /** Fails with NOT_READY if no complete response arrives, and throws INVALID_CONFIG if the CA file or the proxy's URL is unusable. */
+    /** Fails with NOT_READY if no complete response arrives, and throws INVALID_CONFIG if the CA file is unusable. */
     public CompletableFuture<Response> send(HttpRequest.Builder builder, Scheduler timer) {
         HttpRequest request = builder.timeout(timeout).build();
         CompletableFuture<Response> response = start(request);
@@ -92,8 +92,6 @@ public final class ProviderHttp {
 
     /** Failing the result closes the connection. */
     private CompletableFuture<Response> start(HttpRequest request) {
-        var unusedProxies =
-                proxy.select(request.uri()); // the client would report an unusable one as a failure to retry
         CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(request, info -> new LimitedBody());
         CompletableFuture<Response> response =
                 exchange.thenApply(received -> new Response(received.statusCode(), received.body()));

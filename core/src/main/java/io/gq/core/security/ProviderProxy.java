@@ -26,6 +26,10 @@ import java.util.regex.Pattern;
  */
 final class ProviderProxy extends ProxySelector {
 
+    /** Omits the value, which may contain a password. */
+    private static final String IGNORED =
+            " (HTTPS_PROXY was ignored, because it must have the form http://HOST:PORT, without a user or password)";
+
     private static final List<Proxy> DIRECT = List.of(Proxy.NO_PROXY);
     private static final Pattern IP_ADDRESS = Pattern.compile(
             "((25[0-5]|2[0-4]\\d|1?\\d?\\d)\\.){3}(25[0-5]|2[0-4]\\d|1?\\d?\\d)|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*");
@@ -49,7 +53,6 @@ final class ProviderProxy extends ProxySelector {
         return lowerCase.isEmpty() ? environment.getOrDefault(name, "").strip() : lowerCase;
     }
 
-    /** @throws BrokerException INVALID_CONFIG if {@code HTTPS_PROXY} applies and is unusable */
     @Override
     public List<Proxy> select(URI location) {
         if (ProviderUrls.isLoopback(location)) {
@@ -61,9 +64,10 @@ final class ProviderProxy extends ProxySelector {
         if (proxy.isEmpty() || !ofJvm.equals(DIRECT) || System.getProperty("https.proxyHost") != null) {
             return ofJvm;
         }
-        return exceptions.stream().anyMatch(entry -> matches(entry, location))
-                ? DIRECT
-                : List.of(new Proxy(Proxy.Type.HTTP, address()));
+        return address()
+                .filter(unused -> exceptions.stream().noneMatch(entry -> matches(entry, location)))
+                .map(address -> List.of(new Proxy(Proxy.Type.HTTP, address)))
+                .orElse(DIRECT);
     }
 
     @Override
@@ -76,30 +80,23 @@ final class ProviderProxy extends ProxySelector {
                 .filter(selected -> selected.type() == Proxy.Type.HTTP)
                 .map(selected -> (InetSocketAddress) selected.address())
                 .map(address -> " (through the proxy " + address.getHostString() + ":" + address.getPort() + ")")
-                .orElse("");
+                .orElse(proxy.isEmpty() || address().isPresent() ? "" : IGNORED);
     }
 
-    private InetSocketAddress address() {
+    /** Empty if the variable is unusable. It may be meant for other programs, so the provider is then tried directly. */
+    private Optional<InetSocketAddress> address() {
         try {
             URI url = new URI(proxy.contains("://") ? proxy : "http://" + proxy);
-            if ("http".equalsIgnoreCase(url.getScheme())
+            boolean usable = "http".equalsIgnoreCase(url.getScheme())
                     && url.getHost() != null
                     && url.getRawUserInfo() == null
-                    && url.getPort() <= 0xffff) {
-                return InetSocketAddress.createUnresolved(url.getHost(), url.getPort() < 0 ? 80 : url.getPort());
-            }
+                    && url.getPort() <= 0xffff;
+            return usable
+                    ? Optional.of(InetSocketAddress.createUnresolved(url.getHost(), url.getPort() < 0 ? 80 : url.getPort()))
+                    : Optional.empty();
         } catch (URISyntaxException e) {
-            throw unusable();
+            return Optional.empty();
         }
-        throw unusable();
-    }
-
-    /** Omits the value, which may contain a password. */
-    private static BrokerException unusable() {
-        return new BrokerException(
-                ErrorCode.INVALID_CONFIG,
-                "HTTPS_PROXY must have the form http://HOST:PORT, without a user or password. Correct it, or add the"
-                        + " identity provider to NO_PROXY.");
     }
 
     private static boolean matches(String entry, URI location) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.Proxy;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -81,11 +82,10 @@ class ProviderProxyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"socks5://proxy:1080", "http://ann:hunter2@proxy:3128", "http://proxy:99999", "a proxy"})
-    void shouldRejectAnUnusableProxyWithoutShowingIt(String url) {
+    void shouldIgnoreAnUnusableProxyWithoutShowingIt(String url) {
         ProviderProxy proxy = new ProviderProxy(Map.of("HTTPS_PROXY", url));
 
-        assertThatThrownBy(() -> proxy.select(PROVIDER))
-                .hasMessageContaining("http://HOST:PORT")
-                .hasMessageNotContaining("hunter2");
+        assertThat(proxy.select(PROVIDER)).containsExactly(Proxy.NO_PROXY);
+        assertThat(proxy.remark(PROVIDER)).contains("http://HOST:PORT").doesNotContain("hunter2");
     }
 }
