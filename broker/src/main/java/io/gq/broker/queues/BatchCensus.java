@@ -96,7 +96,6 @@ record BatchCensus(LeaderTable leaders, QueuePeerClient peers) {
     /** A job moves from the delay index through the log into the queue, so reading in that order misses none. */
     private static CompletableFuture<List<BatchTally>> exact(LedQueue led, List<String> batches, Executor reads) {
         return led.leader()
-                .batches()
                 .confirm()
                 .thenComposeAsync(
                         leads -> led.replica().deliveries().completions().catchUp(), reads)

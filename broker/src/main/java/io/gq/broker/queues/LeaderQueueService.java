@@ -239,7 +239,6 @@ final class LeaderQueueService implements QueueService {
             return CompletableFuture.completedFuture(0L);
         }
         return led.leader()
-                .batches()
                 .confirm()
                 .thenComposeAsync(
                         leads -> led.replica().deliveries().completions().cancelAll(), env.reads());

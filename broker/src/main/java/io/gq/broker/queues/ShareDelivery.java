@@ -120,13 +120,40 @@ public final class ShareDelivery {
                 == acknowledgements.stream()
                         .mapToLong(range -> range.to() - range.from())
                         .sum();
-        return settle(leader, settlements).thenAccept(rejected -> {
-            if (!allHeld || !rejected.stream().allMatch(List::isEmpty)) {
-                throw new BrokerException(
-                        ErrorCode.LEASE_LOST,
-                        "The member does not hold some of the records. They were already acknowledged, or their locks expired.");
+        return settle(leader, settlements)
+                .thenCompose(rejected -> {
+                    boolean applied = rejected.stream().allMatch(List::isEmpty);
+                    return allHeld || !applied
+                            ? completedFuture(applied)
+                            : leader.hasSettled(member.id(), notHeld(partition.index(), acknowledgements, settlements));
+                })
+                .thenAccept(settled -> {
+                    if (!settled) {
+                        throw new BrokerException(
+                                ErrorCode.LEASE_LOST,
+                                "The member does not hold some of the records. They were already acknowledged, or their locks expired.");
+                    }
+                });
+    }
+
+    /** Returns the parts of the acknowledgements that the settlements leave out. Both are in offset order. */
+    private static List<Settlement> notHeld(
+            int partition, List<Acknowledgement> acknowledgements, List<Settlement> held) {
+        List<Settlement> rest = new ArrayList<>();
+        int next = 0;
+        for (Acknowledgement acknowledgement : acknowledgements) {
+            long from = acknowledgement.from();
+            while (from < acknowledgement.to()) {
+                Settlement skipped =
+                        next < held.size() && held.get(next).from() < acknowledgement.to() ? held.get(next++) : null;
+                long to = skipped == null ? acknowledgement.to() : skipped.from();
+                if (from < to) {
+                    rest.add(new Settlement(kind(acknowledgement.type()), partition, from, to, 0, Duration.ZERO, ""));
+                }
+                from = skipped == null ? to : skipped.to();
             }
-        });
+        }
+        return rest;
     }
 
     /**
@@ -226,8 +253,8 @@ public final class ShareDelivery {
         TopicImage topic = env.images()
                 .ready()
                 .topic(partition.topic())
-                .orElseThrow(() -> new BrokerException(
-                        ErrorCode.UNKNOWN_TOPIC_ID, "No topic has the id " + partition.topic() + "."));
+                .orElseThrow(() -> env.images()
+                        .missing(ErrorCode.UNKNOWN_TOPIC_ID, "No topic has the id " + partition.topic() + "."));
         int index = Router.partition(topic, partition.index()).partition();
         QueueImage queue = ShareQueues.find(topic, group)
                 .orElseThrow(() -> new BrokerException(

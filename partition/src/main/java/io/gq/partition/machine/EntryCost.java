@@ -58,7 +58,7 @@ enum EntryCost {
         long records = 0;
         for (QueueStep step : command.steps()) {
             records += switch (step.kind()) {
-                case SALT -> 0;
+                case SALT, REMEMBER -> 0;
                 case ENTER, GRANT, ACKNOWLEDGE, EXTEND ->
                     Math.min(
                             RECORDS_MAX + 1, ((QueueStep.Ranged) step).offsets().size());

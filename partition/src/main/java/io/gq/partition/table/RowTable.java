@@ -33,6 +33,9 @@ public final class RowTable implements Rows, PartitionTable {
 
     private static final int READ_ROWS_MAX = 2 * RowCache.PAGE_ROWS;
 
+    /** About 1 MB, which holds the settlement journals of two busy queues. */
+    private static final int LOAD_CHUNKS_MAX = 16;
+
     private final GroupId group;
     private final StateStore store;
     private final TableMemory memory;
@@ -245,10 +248,14 @@ public final class RowTable implements Rows, PartitionTable {
         leftovers =
                 !stored.other().in(store).read(Keys.START, Keys.END, 1).rows().isEmpty();
         memory.register(cache);
-        fill(
-                Keys.START,
-                Keys.END,
-                RowCache.PAGE_ROWS); // a small table is then cached completely until it outgrows the budget
+        // A table of few rows is then cached completely until it outgrows the budget.
+        byte[] next = Keys.START;
+        int rowsLeft = RowCache.PAGE_ROWS;
+        for (int chunks = 0; chunks < LOAD_CHUNKS_MAX && rowsLeft > 0 && Keys.below(next, Keys.END); chunks++) {
+            Chunk chunk = fill(next, Keys.END, rowsLeft);
+            rowsLeft -= chunk.rows().size();
+            next = chunk.end();
+        }
     }
 
     /** Fixes which changes the checkpoint holds; {@link #writeChanges} adds them to the batch. */

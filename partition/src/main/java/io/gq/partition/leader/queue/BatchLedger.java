@@ -25,11 +25,6 @@ public final class BatchLedger {
         this.leader = leader;
     }
 
-    /** See {@link LeaderContext#confirm}. */
-    public CompletableFuture<Void> confirm() {
-        return leader.confirm();
-    }
-
     /** Completes once the counts include every job that is in the log now and is not delayed. */
     public CompletableFuture<Void> catchUp() {
         return enterBelow(leader.machine().appliedOffset());

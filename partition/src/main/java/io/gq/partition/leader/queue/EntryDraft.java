@@ -67,6 +67,9 @@ final class EntryDraft {
     private int taskStart;
     private int bytes;
 
+    /** Whether the entry holds a worker's settlement, which may be sent again. */
+    boolean settles;
+
     /** All leases of an entry share its token, so a record that it leased and released again must wait for the next entry. */
     private boolean releasedOwnLease;
 
@@ -192,6 +195,9 @@ final class EntryDraft {
 
     QueueCommand command() {
         List<QueueStep> logged = new ArrayList<>(steps);
+        if (settles && queue.remembersSettlements()) {
+            logged.add(new QueueStep.Remember());
+        }
         if (queue.saltsTokens() && steps.stream().anyMatch(QueueStep.Grant.class::isInstance)) {
             logged.add(new QueueStep.Salt(random.nextInt()));
         }

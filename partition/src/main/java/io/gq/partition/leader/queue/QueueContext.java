@@ -56,6 +56,10 @@ record QueueContext(
         return level3 && machine.features().has(Feature.SALTED_LEASE_TOKENS);
     }
 
+    boolean remembersSettlements() {
+        return level3 && machine.features().has(Feature.REPEATED_SETTLEMENTS);
+    }
+
     /** How many more records may leave the backlog. See {@link QueueWindows#backlogCapacity} for feature level 2. */
     long backlogCapacity(QueueView queue, boolean demanded) {
         if (!level3) {

@@ -1,6 +1,7 @@
 package io.gq.partition.leader.queue;
 
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.QueueId;
 import io.gq.core.backup.PauseGate;
 import io.gq.core.queue.LeaseRequest;
@@ -57,6 +58,7 @@ public final class QueueLeader {
     private final Outside outside;
     private final long startMs;
     private final long startNs;
+    private final LeaderContext leader;
     private final EntryPipeline pipeline;
     private final TailDelivery tailDelivery;
     private final LetterLedger letters;
@@ -124,7 +126,7 @@ public final class QueueLeader {
         this.throttle = new FixedShare(policy.limits(), partition, partitions);
         this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
         this.startNs = outside.nanoTime().getAsLong();
-        LeaderContext leader = new LeaderContext(machine, group, outside.clock());
+        this.leader = new LeaderContext(machine, group, outside.clock());
         this.pipeline = new EntryPipeline(leader, outside, this::newDraft, this::applied, this::wake);
         this.batches = new BatchLedger(this::context, pipeline, leader);
         this.letters = new LetterLedger(this::context, pipeline, appender, outside.agreedMs());
@@ -222,7 +224,7 @@ public final class QueueLeader {
         return pipeline.submit(task, Need.NEXT_ENTRY).whenComplete(task::completed);
     }
 
-    /** Responds, for each settlement, with the offsets that it did not fit, usually because their lease had ended. */
+    /** Responds, for each settlement, with the offsets that it did not fit, usually because their lease was lost. A repetition fits, and changes nothing. */
     public CompletableFuture<List<List<OffsetRange>>> settle(List<Settlement> settlements) {
         return settle(settlements, false);
     }
@@ -239,13 +241,40 @@ public final class QueueLeader {
                         applied -> new UnreceivedTask(settlement.token(), settlement.from()).run(pipeline));
             }
         }
-        return settled.thenApply(done -> {
+        return settled.thenCompose(done -> {
             List<List<OffsetRange>> rejected = new ArrayList<>();
             settlements.forEach(settlement -> rejected.add(new ArrayList<>()));
             parts.forEach(part -> part.join()
                     .forEach(range -> rejected.get(range.settlement()).add(range.offsets())));
-            return rejected;
+            return rejected.stream().allMatch(List::isEmpty)
+                    ? CompletableFuture.completedFuture(rejected)
+                    : withoutRepeats(settlements, rejected);
         });
+    }
+
+    /** The entry that rejected the offsets is applied, and so is every earlier settlement. */
+    private CompletableFuture<List<List<OffsetRange>>> withoutRepeats(
+            List<Settlement> settlements, List<List<OffsetRange>> rejected) {
+        return CompletableFuture.supplyAsync(
+                        () -> new RepeatedSettlements(context()).lost(settlements, rejected), outside.reads())
+                .exceptionally(failure -> {
+                    throw new BrokerException(
+                            ErrorCode.OUTCOME_UNKNOWN,
+                            "The queue could not read its recent settlements; repeat the request.",
+                            failure);
+                });
+    }
+
+    /** Whether the worker has already acknowledged or rejected these records in the same way. Ignores the tokens. */
+    public CompletableFuture<Boolean> hasSettled(String worker, List<Settlement> settlements) {
+        return confirm()
+                .thenApplyAsync(
+                        leads -> new RepeatedSettlements(context()).areRepeats(worker, settlements), outside.reads());
+    }
+
+    /** See {@link LeaderContext#confirm}. */
+    public CompletableFuture<Void> confirm() {
+        return leader.confirm();
     }
 
     private Need need(List<Settlement> settlements, boolean deferrable) {
@@ -270,7 +299,8 @@ public final class QueueLeader {
 
     /** Removes the ready and waiting records that were written before the call, and responds with their number. Needs feature level 3. */
     public CompletableFuture<Long> purge() {
-        return Purge.start(pipeline, endOffset());
+        // It logs nothing if it finds nothing, so no commit would expose a replaced leader.
+        return confirm().thenComposeAsync(leads -> Purge.start(pipeline, endOffset()), outside.reads());
     }
 
     public JobLookup jobs() {

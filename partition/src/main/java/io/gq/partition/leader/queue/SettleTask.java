@@ -86,6 +86,8 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
         int[] steps = new int[pieces.size()];
         for (int i = 0; i < steps.length; i++) {
             steps[i] = draft.add(step(pieces.get(i), draft));
+            draft.settles |=
+                    RepeatedSettlements.isRepeatable(pieces.get(i).settlement().kind());
         }
         return result -> {
             List<Rejected> rejected = new ArrayList<>();

@@ -110,6 +110,7 @@ public final class QueueCommands {
                     ADOPT_LETTER,
                     FINISH_ADOPTION,
                     SALT,
+                    REMEMBER,
                     OPEN_RANGE,
                     DETACH_LETTER,
                     ATTACH_LETTER,

@@ -89,6 +89,10 @@ public final class QueueAudit {
                 audit.requireSizes(row, PREFIX_BYTES + Long.BYTES, Long.BYTES);
                 redriven(BacklogRanges.decode(row));
             }
+            case 's' -> {
+                audit.require(key.i64() >= 0, "a time >= 0");
+                SettlementJournal.decode(row);
+            }
             case 'g' -> BatchCounters.check(key.text(), row.value());
             case 'u' -> DetachedLetter.decode(key.letter(), row.value());
             default -> {

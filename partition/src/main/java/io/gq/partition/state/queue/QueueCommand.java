@@ -41,7 +41,7 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
     public static Encoder encode(QueueStep step, Encoder out) {
         out.u8(step.kind().ordinal());
         return switch (step.kind()) {
-            case TICK, FINISH_ADOPTION -> out;
+            case TICK, FINISH_ADOPTION, REMEMBER -> out;
             case SALT -> out.i32(((QueueStep.Salt) step).bits());
             case OPEN -> out.i64(((QueueStep.Open) step).start()).i64(((QueueStep.Open) step).metadataVersion());
             case OPEN_RANGE -> {
@@ -156,6 +156,7 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
             case ATTACH_LETTER -> new QueueStep.AttachLetter(in.letter(), in.letter());
             case FORGET_BATCH -> new QueueStep.ForgetBatch(in.text(), in.i64());
             case FORGET_LETTER -> new QueueStep.ForgetLetter(in.letter());
+            case REMEMBER -> new QueueStep.Remember();
             case SALT -> new QueueStep.Salt(in.i32());
         };
     }

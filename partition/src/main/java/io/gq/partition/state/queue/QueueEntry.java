@@ -26,6 +26,9 @@ public final class QueueEntry {
 
     private long acceptedTo;
 
+    /** What workers have settled in the steps so far. */
+    private final List<Settled> settled = new ArrayList<>();
+
     /** What becomes of one record whose lease has been removed. */
     private interface LeaseEnd {
         /** @param stored null if the record has no row, otherwise {@code delivery} */
@@ -99,6 +102,7 @@ public final class QueueEntry {
                 transitions
                         .batches()
                         .forget(((QueueStep.ForgetBatch) step).batch(), ((QueueStep.ForgetBatch) step).changes());
+            case REMEMBER -> remember();
             case FORGET_LETTER -> queue.outcomes.forgetDetached(((QueueStep.ForgetLetter) step).detached());
         }
         if (offsets != null) {
@@ -218,7 +222,7 @@ public final class QueueEntry {
     }
 
     private void acknowledge(QueueStep.Acknowledge step) {
-        for (Lease lease : take(step.offsets(), step.token())) {
+        for (Lease lease : settle(step.offsets(), step.token(), Settled.Outcome.ACKNOWLEDGED)) {
             head.acknowledged += lease.size();
             if (lease.kind() == Lease.Kind.FRESH && step.result().isEmpty()) {
                 continue;
@@ -239,7 +243,7 @@ public final class QueueEntry {
     }
 
     private void release(QueueStep.Release step) {
-        release(take(step.offsets(), step.token()), step.readyMs(), step.suspicion());
+        release(settle(step.offsets(), step.token(), Settled.Outcome.RELEASED), step.readyMs(), step.suspicion());
     }
 
     private void release(QueueStep.ReleaseCall step) {
@@ -258,7 +262,7 @@ public final class QueueEntry {
     }
 
     private void retry(QueueStep.Retry step) {
-        end(take(step.offsets(), step.token()), (offset, stored, delivery, worker) -> {
+        end(settle(step.offsets(), step.token(), Settled.Outcome.RETRIED), (offset, stored, delivery, worker) -> {
             Delivery failed =
                     deliveries.withAttempt(offset, delivery.failed(), new Attempt(entryMs, worker, step.cause()));
             if (queue.window == null) {
@@ -279,7 +283,7 @@ public final class QueueEntry {
 
     private void bury(QueueStep.Bury step) {
         end(
-                take(step.offsets(), step.token()),
+                settle(step.offsets(), step.token(), Settled.Outcome.BURIED),
                 (offset, stored, delivery, worker) -> kill(offset, stored, delivery.failed(), worker, step.cause()));
     }
 
@@ -353,6 +357,31 @@ public final class QueueEntry {
                 && offset < highWatermark
                 && deliveries.get(offset, State.CANCELLED) == null
                 && (queue.window == null || !queue.window.isFull());
+    }
+
+    /** Like {@link #take}, for a step that ends the leases. */
+    private List<Lease> settle(OffsetRange offsets, long token, Settled.Outcome outcome) {
+        List<Lease> taken = take(offsets, token);
+        if (token != QueueStep.EXPIRED) {
+            taken.forEach(lease -> addSettled(Settled.of(lease, outcome)));
+        }
+        return taken;
+    }
+
+    private void addSettled(Settled range) {
+        int last = settled.size() - 1;
+        if (last >= 0 && settled.get(last).continuesWith(range)) {
+            settled.set(last, settled.get(last).extendedTo(range.offsets().to()));
+        } else {
+            settled.add(range);
+        }
+    }
+
+    private void remember() {
+        if (!settled.isEmpty()) {
+            queue.journal.add(settled, head.timeMs);
+            settled.clear();
+        }
     }
 
     /** Removes the leases in a range that have the token. */

@@ -27,6 +27,7 @@ import java.util.Arrays;
  *     u letter                         {@link DetachedLetter}
  *     g batch text                     {@link BatchCounters}
  *     e to i64                         redriven records beyond the queue's end: from i64; see {@link BacklogRanges}
+ *     s startMs i64                    recent settlements; see {@link SettlementJournal}
  * </pre>
  */
 final class QueueKeys {
@@ -51,6 +52,7 @@ final class QueueKeys {
     final byte[] detached;
     final byte[] batches;
     final byte[] redriven;
+    final byte[] settled;
 
     QueueKeys(int number) {
         all = RowPrefix.QUEUE_ROWS.encoder().i32(number).toArray();
@@ -68,6 +70,7 @@ final class QueueKeys {
         detached = table('u');
         batches = table('g');
         redriven = table('e');
+        settled = table('s');
     }
 
     private byte[] table(char letter) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ final class QueueState implements QueueView {
     final Transitions transitions;
     final Outcomes outcomes;
     final BacklogRanges backlog;
+    final SettlementJournal journal;
 
     /** Null at feature level 3. */
     final @Nullable ResultWindow window;
@@ -56,6 +58,7 @@ final class QueueState implements QueueView {
                 new BatchCounters(rows, keys));
         outcomes = new Outcomes(transitions, window);
         backlog = new BacklogRanges(rows, keys, head);
+        journal = new SettlementJournal(rows, keys);
     }
 
     static QueueState load(QueueId id, Rows rows, QueueHead head, @Nullable ResultWindow window) {
@@ -225,6 +228,11 @@ final class QueueState implements QueueView {
         return offset < (window == null ? head.forgottenTo : window.forgottenTo())
                 ? Job.State.ENDED
                 : Job.State.COMPLETED;
+    }
+
+    @Override
+    public List<Settled> settled(Predicate<Settled> filter) {
+        return journal.find(filter);
     }
 
     @Override

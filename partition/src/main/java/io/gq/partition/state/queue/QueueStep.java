@@ -43,7 +43,8 @@ public sealed interface QueueStep {
         ATTACH_LETTER,
         FORGET_LETTER,
         FORGET_BATCH,
-        OPEN_RANGE
+        OPEN_RANGE,
+        REMEMBER
     }
 
     Kind kind();
@@ -277,6 +278,14 @@ public sealed interface QueueStep {
         @Override
         public Kind kind() {
             return Kind.SALT;
+        }
+    }
+
+    /** Adds the leases that workers ended in the entry's earlier steps to the {@link SettlementJournal}. Feature level 5. */
+    record Remember() implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.REMEMBER;
         }
     }
 

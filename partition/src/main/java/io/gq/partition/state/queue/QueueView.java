@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Read-only access to one queue in one partition. Methods that return rows may read the disk. */
@@ -97,6 +98,9 @@ public interface QueueView {
 
     /** The state of a job without a row that ended at feature level 2, which kept none for a plain success; otherwise null. */
     Job.@Nullable State level2Outcome(long offset);
+
+    /** Searches the whole {@link SettlementJournal}. Too slow for every entry. */
+    List<Settled> settled(Predicate<Settled> filter);
 
     boolean isDead(LetterId letter);
 

@@ -93,6 +93,7 @@ class Level3CommandsTest {
             case FORGET_BATCH -> new Golden(new QueueStep.ForgetBatch("b", 2), "1a 0001 62 0000000000000002");
             case OPEN_RANGE ->
                 new Golden(new QueueStep.OpenRange(1, 2, 3), "1b 0000000000000001 0000000000000002 0000000000000003");
+            case REMEMBER -> new Golden(new QueueStep.Remember(), "1c");
             case SALT -> new Golden(new QueueStep.Salt(1), "16 00000001");
         };
     }

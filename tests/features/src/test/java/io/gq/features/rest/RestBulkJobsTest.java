@@ -66,6 +66,8 @@ class RestBulkJobsTest {
 
         List<String> leases = lease(1000);
         api.post(204, QUEUE + "/leases/" + leases.get(3) + "/complete", "");
+        api.post(204, QUEUE + "/leases/" + leases.get(5) + "/fail", "{'cause':'busy','delay_ms':600000}");
+        api.post(204, QUEUE + "/leases/" + leases.get(5) + "/fail", "{'cause':'busy','delay_ms':600000}");
         JsonNode settled = api.post(
                 200,
                 QUEUE + "/settlements",
@@ -74,8 +76,8 @@ class RestBulkJobsTest {
                         .collect(Collectors.joining(",", "{'items':[", "]}")));
 
         assertThat(settled.findValuesAsText("name")).containsExactly("LEASE_LOST");
-        assertThat(settled.at("/items/3/error/status").asInt()).isEqualTo(409);
-        assertThat(api.all(QUEUE + "/jobs?state=completed", "/id")).hasSize(1000);
+        assertThat(settled.at("/items/5/error/status").asInt()).isEqualTo(409);
+        assertThat(api.all(QUEUE + "/jobs?state=completed", "/id")).hasSize(999);
     }
 
     @Test

@@ -83,6 +83,7 @@ class RestJobsTest {
             settle(409, first, "complete", "");
             var waiting = other.start("GET", job + "?wait_ms=60000", "");
             settle(204, second, "complete", "{'result':[1.50]}");
+            settle(204, second, "complete", "{'result':2}");
             assertThat(Api.parse(waiting.join().body()).get("result").asText()).isEqualTo("[1.50]");
             assertThat(jobs.status("a/é").orElseThrow().result()).isEqualTo("[1.50]");
             api.post(409, job + "/cancel", "");

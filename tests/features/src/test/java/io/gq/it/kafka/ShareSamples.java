@@ -113,7 +113,7 @@ final class ShareSamples {
                 .add(new AcknowledgePartition()
                         .setAcknowledgementBatches(List.of(new ShareAcknowledgeRequestData.AcknowledgementBatch()
                                 .setAcknowledgeTypes(List.of(AcknowledgeType.ACCEPT.id)))));
-        for (Errors expected : List.of(Errors.NONE, Errors.INVALID_RECORD_STATE)) {
+        for (Errors expected : List.of(Errors.NONE, Errors.NONE)) { // the second is a repetition
             request.setShareSessionEpoch(request.shareSessionEpoch() + 1);
             assertThat(client.call(request, version, ShareAcknowledgeResponseData.class)
                             .responses()

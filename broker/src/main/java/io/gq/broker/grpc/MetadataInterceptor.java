@@ -1,0 +1,144 @@
+package io.gq.broker.grpc;
+
+import io.gq.broker.security.MethodTable;
+import io.gq.broker.wire.Completions;
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.core.TopicName;
+import io.gq.core.service.DryRunNames;
+import io.gq.core.service.MetadataStatus;
+import io.gq.proto.v1.DescribeTopicRequest;
+import io.gq.proto.v1.ListTopicsRequest;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Keeps a broker whose metadata is behind from listing too little, or from reporting something as absent. An administrative call starts after
+ * a confirmation. Any other call causes one only if it fails with an absence.
+ */
+record MetadataInterceptor(Supplier<CompletableFuture<MetadataStatus>> confirm) implements ServerInterceptor {
+
+    /** Services and methods, as prefixes. */
+    private static final List<String> ADMINISTRATIVE = List.of(
+            "gq.v1.Admin/",
+            "gq.v1.Security/",
+            "gq.v1.Issuers/",
+            "gq.v1.Routes/",
+            "gq.v1.Moves/",
+            "gq.v1.Queues/Create",
+            "gq.v1.Queues/Alter",
+            "gq.v1.Queues/Delete");
+
+    private static final String LIST_QUEUES = "gq.v1.Queues/List";
+
+    /** Operators need these while the controller has no quorum. */
+    private static final Set<String> UNCHECKED =
+            Set.of("gq.v1.Admin/DescribeCluster", "gq.v1.Admin/RecoverPartition", "gq.v1.Admin/VerifyPartition");
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String method = DryRunNames.real(call.getMethodDescriptor().getFullMethodName());
+        if (UNCHECKED.contains(method) || MethodTable.access(method).orElse(null) == MethodTable.Access.BROKER) {
+            return next.startCall(call, headers);
+        }
+        if (method.equals(LIST_QUEUES) || ADMINISTRATIVE.stream().anyMatch(method::startsWith)) {
+            return new ConfirmedFirst<>(call, confirm.get()).start(next, headers);
+        }
+        return next.startCall(new ConfirmedIfAbsent<>(call, confirm), headers);
+    }
+
+    private static boolean isAbsence(Status status, Metadata trailers) {
+        return status.getCode() == Status.Code.NOT_FOUND
+                && MetadataStatus.isAbsence(
+                        ErrorMapping.fromStatus(status, trailers).code());
+    }
+
+    /** Delays the call by not requesting its message. */
+    private static final class ConfirmedFirst<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private final CompletableFuture<MetadataStatus> confirmation;
+        private volatile boolean absenceAllowed;
+        private boolean rejected;
+
+        ConfirmedFirst(ServerCall<Q, A> call, CompletableFuture<MetadataStatus> confirmation) {
+            super(call);
+            this.confirmation = confirmation;
+        }
+
+        ServerCall.Listener<Q> start(ServerCallHandler<Q, A> handler, Metadata headers) {
+            return new SimpleForwardingServerCallListener<>(handler.startCall(this, headers)) {
+                @Override
+                public void onMessage(Q request) {
+                    received(request, confirmation.getNow(MetadataStatus.REPLAYING));
+                    super.onMessage(request);
+                }
+
+                @Override
+                public void onHalfClose() {
+                    if (rejected) {
+                        SessionCall.fail(ConfirmedFirst.this, MetadataStatus.unconfirmed());
+                    } else {
+                        super.onHalfClose();
+                    }
+                }
+            };
+        }
+
+        private void received(Q request, MetadataStatus status) {
+            // Diagnostic tools look for the coordinator's topic, which a cluster without groups lacks.
+            absenceAllowed = status.confirmed()
+                    || (request instanceof DescribeTopicRequest topic && TopicName.isInternal(topic.getName()));
+            rejected = status == MetadataStatus.REPLAYING
+                    && request instanceof ListTopicsRequest list
+                    && !list.getLastKnown();
+        }
+
+        @Override
+        public void request(int messages) {
+            Completions.whenDone(confirmation, (status, failure) -> super.request(messages));
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (!absenceAllowed && isAbsence(status, trailers)) {
+                SessionCall.fail(delegate(), MetadataStatus.unconfirmed());
+            } else {
+                super.close(status, trailers);
+            }
+        }
+    }
+
+    private static final class ConfirmedIfAbsent<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private final Supplier<CompletableFuture<MetadataStatus>> confirm;
+
+        ConfirmedIfAbsent(ServerCall<Q, A> call, Supplier<CompletableFuture<MetadataStatus>> confirm) {
+            super(call);
+            this.confirm = confirm;
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (!isAbsence(status, trailers)) {
+                super.close(status, trailers);
+                return;
+            }
+            Completions.whenDone(confirm.get(), (metadata, failure) -> {
+                if (metadata == MetadataStatus.CURRENT) {
+                    super.close(status, trailers);
+                } else {
+                    SessionCall.fail(delegate(), MetadataStatus.unconfirmed());
+                }
+            });
+        }
+    }
+}
