@@ -1069,7 +1069,7 @@ paths:
       summary: Complete, fail, release or extend up to 1,000 leases
       description: >-
         Each item succeeds or fails on its own, unless one is invalid. Repeat an item whose error is retriable or has
-        an unknown outcome; the repetition gets LEASE_LOST if the first request took effect.
+        an unknown outcome; if the first request took effect, the repetition succeeds and changes nothing.
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/Settlements"}}}
       responses:

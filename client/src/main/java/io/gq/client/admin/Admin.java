@@ -149,7 +149,16 @@ public final class Admin implements AutoCloseable {
 
     /** Returns all topics, sorted by name. */
     public List<TopicDescription> listTopics() {
-        return plain(AdminGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
+        return listTopics(ListTopicsRequest.getDefaultInstance());
+    }
+
+    /** Like {@link #listTopics()}, but works with a broker that has not reached the controller since it started, and may then lack topics. */
+    public List<TopicDescription> lastKnownTopics() {
+        return listTopics(ListTopicsRequest.newBuilder().setLastKnown(true).build());
+    }
+
+    private List<TopicDescription> listTopics(ListTopicsRequest request) {
+        return plain(AdminGrpc.getListTopicsMethod(), request).getTopicsList().stream()
                 .map(TopicDescriptions::of)
                 .sorted((a, b) -> a.name().compareTo(b.name()))
                 .toList();
