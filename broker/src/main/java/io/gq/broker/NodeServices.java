@@ -49,6 +49,7 @@ import io.gq.broker.service.ControllerTopicService;
 import io.gq.broker.service.Descriptions;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.ImageClusterService;
+import io.gq.broker.service.MetadataCatchUp;
 import io.gq.broker.service.MetadataChanges;
 import io.gq.broker.service.PartitionFetchService;
 import io.gq.broker.service.PartitionProduceService;
@@ -380,6 +381,8 @@ final class NodeServices {
                 this::node,
                 roster::voters,
                 state.images(),
+                new MetadataCatchUp(
+                        state.images(), state.member()::latestImage, runtime.scheduler(), runtime.nanoClock()),
                 state.leaders(),
                 descriptions,
                 router,

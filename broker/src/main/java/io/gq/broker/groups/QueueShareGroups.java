@@ -2,7 +2,6 @@ package io.gq.broker.groups;
 
 import io.gq.broker.queues.ShareDelivery;
 import io.gq.broker.queues.ShareQueues;
-import io.gq.coordinator.ShareGroups;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
@@ -22,8 +21,11 @@ public record QueueShareGroups(ShardedGroupService shards, ShareQueues queues, S
     @Override
     public CompletableFuture<KafkaGroupService.HeartbeatResult> heartbeat(Principal principal, Heartbeat heartbeat) {
         String group = heartbeat.member().group();
-        return queues.createMissing(group, members(group).register(heartbeat))
-                .thenApply(created -> members(group).assign(heartbeat));
+        return shards.at(
+                        group,
+                        coordinator ->
+                                queues.createMissing(group, coordinator.shares().register(heartbeat)))
+                .thenApply(created -> shards.coordinator(group).shares().assign(heartbeat));
     }
 
     @Override
@@ -55,20 +57,20 @@ public record QueueShareGroups(ShardedGroupService shards, ShareQueues queues, S
     @Override
     public CompletableFuture<Void> resetOffsets(
             Principal principal, String group, TopicId topic, Map<Integer, Long> offsets) {
-        members(group).requireEmpty(group);
-        return queues.reset(group, topic, offsets);
+        return shards.confirmedAt(group, coordinator -> {
+            coordinator.shares().requireEmpty(group);
+            return queues.reset(group, topic, offsets);
+        });
     }
 
     @Override
     public CompletableFuture<Void> deleteOffsets(Principal principal, String group, TopicId topic) {
-        members(group).requireEmpty(group);
-        if (!members(group).exists(group)) {
-            throw new BrokerException(ErrorCode.UNKNOWN_GROUP, "Share group '" + group + "' does not exist.");
-        }
-        return queues.delete(group, topic);
-    }
-
-    private ShareGroups members(String group) {
-        return shards.coordinator(group).shares();
+        return shards.confirmedAt(group, coordinator -> {
+            coordinator.shares().requireEmpty(group);
+            if (!coordinator.shares().exists(group)) {
+                throw new BrokerException(ErrorCode.UNKNOWN_GROUP, "Share group '" + group + "' does not exist.");
+            }
+            return queues.delete(group, topic);
+        });
     }
 }

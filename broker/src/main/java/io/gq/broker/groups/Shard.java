@@ -59,15 +59,23 @@ final class Shard {
             if (e.code().retriable()) {
                 return CompletableFuture.failedFuture(e);
             }
-            return log.barrier().handle((passed, failure) -> {
-                throw failure == null
-                                && replica.leadsReady()
-                                && coordinatedTerm().equals(led)
-                        ? e
-                        : new BrokerException(
-                                ErrorCode.NOT_LEADER, "The group coordinator may have changed; retry the request.");
-            });
+            return confirm(led).thenCompose(confirmed -> CompletableFuture.failedFuture(e));
         }
+    }
+
+    /** Completes once a majority has confirmed that this replica still coordinates, and fails with NOT_LEADER otherwise. */
+    CompletableFuture<Void> confirm() {
+        return confirm(coordinatedTerm());
+    }
+
+    private CompletableFuture<Void> confirm(OptionalLong led) {
+        return log.barrier().handle((passed, failure) -> {
+            if (failure != null || !replica.leadsReady() || !coordinatedTerm().equals(led)) {
+                throw new BrokerException(
+                        ErrorCode.NOT_LEADER, "The group coordinator may have changed; retry the request.");
+            }
+            return null;
+        });
     }
 
     /** Returns the term in which the coordinator has taken over, if it has. */

@@ -169,6 +169,21 @@ public final class ShardedGroupService implements GroupService {
         }
     }
 
+    /** Like {@link #at}, for a request that logs nothing in the shard, and whose success depends on what the shard lacks. */
+    <T> CompletableFuture<T> confirmedAt(String group, Function<GroupCoordinator, CompletableFuture<T>> call) {
+        Shard shard = led(group);
+        return shard.confirm().thenComposeAsync(leads -> call.apply(shard.coordinator()), env.reads());
+    }
+
+    /** Confirms every shard that this broker leads. A listing has no way to name those that it leaves out, so it fails with one of them. */
+    public CompletableFuture<Void> confirmLeading() {
+        return CompletableFuture.allOf(shards.values().stream()
+                        .filter(shard -> shard.replica().leadsReady())
+                        .map(Shard::confirm)
+                        .toArray(CompletableFuture[]::new))
+                .thenRunAsync(() -> {}, env.reads()); // the listing must not run on a thread of Raft
+    }
+
     private TopicImage coordinatorTopic() {
         return env.images().ready().topic(CoordinatorTopic.NAME).orElseThrow(topic::make);
     }
@@ -275,17 +290,10 @@ public final class ShardedGroupService implements GroupService {
 
     @Override
     public CompletableFuture<List<Listed>> list(Principal principal) {
-        List<Listed> listed = new ArrayList<>();
-        for (Shard shard : shards.values()) {
-            if (shard.replica().leadsReady()) {
-                try {
-                    listed.addAll(shard.coordinator().list());
-                } catch (BrokerException e) {
-                    return CompletableFuture.failedFuture(e); // it leads since a moment, and cannot tell yet
-                }
-            }
-        }
-        return CompletableFuture.completedFuture(listed);
+        return confirmLeading()
+                .thenApply(confirmed -> leading().stream()
+                        .flatMap(shard -> shard.list().stream())
+                        .toList());
     }
 
     /** How far the groups coordinated here are behind, by what the partitions' leaders said last. Does not wait. */

@@ -64,7 +64,15 @@ public record ShardedKafkaGroups(ImageHolder images, ShardedGroupService shards,
 
     @Override
     public CompletableFuture<GroupView> describe(Principal principal, String group) {
-        return shard(group).view(group);
+        GroupCoordinator coordinator = shard(group);
+        return coordinator.shares().exists(group)
+                ? shards.confirmedAt(group, confirmed -> confirmed.view(group))
+                : coordinator.view(group);
+    }
+
+    @Override
+    public CompletableFuture<Void> confirmList() {
+        return shards.confirmLeading();
     }
 
     @Override
@@ -78,8 +86,10 @@ public record ShardedKafkaGroups(ImageHolder images, ShardedGroupService shards,
         if (!coordinator.shares().exists(group)) {
             return coordinator.delete(group);
         }
-        coordinator.shares().requireEmpty(group);
-        return queues.deleteAll(group);
+        return shards.confirmedAt(group, confirmed -> {
+            confirmed.shares().requireEmpty(group);
+            return queues.deleteAll(group);
+        });
     }
 
     @Override

@@ -6,8 +6,11 @@ import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.TopicName;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
+import io.gq.core.service.ClusterService.TopicMetadata;
+import io.gq.core.service.MetadataStatus;
 import io.gq.core.service.Services;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.AllocateProducerIdRequest;
@@ -90,6 +93,10 @@ public final class BrokerEndpoint implements BindableService {
         sweep.cancel();
     }
 
+    CompletableFuture<MetadataStatus> confirmMetadata() {
+        return services.cluster().confirmMetadata();
+    }
+
     ByteBudget produceBudget() {
         return produce.process();
     }
@@ -120,6 +127,34 @@ public final class BrokerEndpoint implements BindableService {
             metrics.refused(ErrorMapping.toBrokerException(e).code());
             out.onError(ErrorMapping.toStatus(e));
         }
+    }
+
+    /** The response reports an unknown topic inside, where the {@link MetadataInterceptor} does not see it. */
+    private CompletableFuture<ClusterService.Metadata> confirmedIfAbsent(Supplier<ClusterService.Metadata> read) {
+        ClusterService.Metadata known = read.get();
+        if (known.topics().stream().noneMatch(BrokerEndpoint::isAbsent)) {
+            return CompletableFuture.completedFuture(known);
+        }
+        return confirmMetadata()
+                .thenApply(status -> status.confirmed()
+                        ? read.get()
+                        : new ClusterService.Metadata(
+                                known.clusterId(),
+                                known.controller(),
+                                known.imageVersion(),
+                                known.brokers(),
+                                known.topics().stream()
+                                        .map(topic -> isAbsent(topic) && !TopicName.isInternal(topic.name())
+                                                ? new TopicMetadata(topic.name(), null, MetadataStatus.unconfirmed())
+                                                : topic)
+                                        .toList()));
+    }
+
+    /** The empty name requests only the brokers. */
+    private static boolean isAbsent(TopicMetadata topic) {
+        return !topic.name().isEmpty()
+                && topic.error() != null
+                && MetadataStatus.isAbsence(topic.error().code());
     }
 
     private HelloResponse hello(HelloRequest request) {
@@ -161,9 +196,9 @@ public final class BrokerEndpoint implements BindableService {
         public void metadata(MetadataRequest request, StreamObserver<MetadataResponse> out) {
             call(out, () -> {
                 Connection connection = Connection.current();
-                out.onNext(Responses.metadata(services.cluster()
-                        .metadata(connection.principal(), connection.listener(), request.getTopicsList())));
-                out.onCompleted();
+                CompletableFuture<ClusterService.Metadata> metadata = confirmedIfAbsent(() -> services.cluster()
+                        .metadata(connection.principal(), connection.listener(), request.getTopicsList()));
+                Answers.answer(out, () -> metadata, Responses::metadata);
             });
         }
 

@@ -183,6 +183,7 @@ public final class GrpcFrontDoor implements FrontDoor {
         ServerConfig limits = config.server();
         ServerBuilder<?> builder = transports
                 .apply(listener)
+                .intercept(new MetadataInterceptor(clients::confirmMetadata))
                 .intercept(sizes)
                 .intercept(quotas)
                 .intercept(gate) // runs first

@@ -142,9 +142,13 @@ final class PartitionHalfMessageService implements HalfMessageService {
     @Override
     public CompletableFuture<Page> list(
             Principal principal, TopicSpec topic, int partition, Filter filter, long fromOffset) {
-        return call(
-                leader(topic, partition),
-                leader -> CompletableFuture.completedFuture(leader.undecided().list(partition, filter, fromOffset)));
+        HostedPartition replica = leader(topic, partition);
+        return replica.halfMessages()
+                .confirm()
+                .thenCompose(leads -> call(
+                        replica,
+                        leader -> CompletableFuture.completedFuture(
+                                leader.undecided().list(partition, filter, fromOffset))));
     }
 
     private <T> CompletableFuture<T> call(

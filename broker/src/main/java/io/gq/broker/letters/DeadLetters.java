@@ -99,7 +99,7 @@ public final class DeadLetters {
 
     /** Needs feature level 3. */
     public CompletableFuture<LetterScan.Page> scan(LetterScan scan) {
-        return CompletableFuture.supplyAsync(() -> run(scan), env.scans());
+        return leader.confirm().thenApplyAsync(leads -> run(scan), env.scans());
     }
 
     private LetterScan.Page run(LetterScan scan) {

@@ -1,6 +1,7 @@
 package io.gq.broker.queues;
 
 import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.service.ConfirmedLeaders;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
 import io.gq.broker.service.RunMode;
@@ -11,6 +12,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.Feature;
 import io.gq.core.QueueId;
 import io.gq.core.queue.BatchTally;
+import io.gq.core.queue.Job;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
@@ -37,6 +39,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves queues from the partitions that this broker leads. Thread-safe. */
@@ -197,7 +200,7 @@ final class LeaderQueueService implements QueueService {
 
     @Override
     public CompletableFuture<List<QueueDepth>> depth(Principal principal, String queue) {
-        return read(id(queue), local -> {
+        return read(queues.serving(id(queue)), local -> {
             local.forEach(led -> led.leader().refreshOldest());
             return local.stream().map(led -> led.leader().depth()).toList();
         });
@@ -206,7 +209,22 @@ final class LeaderQueueService implements QueueService {
     @Override
     public CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query) {
         QueueChecks.jobs(query);
-        return read(id(queue), led -> new JobSearch(query).run(led));
+        List<LedQueue> wanted = queues.serving(id(queue)).stream()
+                .filter(led ->
+                        query.fromOffsets().isEmpty() || query.fromOffsets().containsKey(led.partition()))
+                .toList();
+        Function<List<LedQueue>, JobPage> search = led -> new JobSearch(query).run(led);
+        if (query.ids().isEmpty()) {
+            return read(wanted, search);
+        }
+        return NotLocalException.retrying(() -> search.apply(wanted), env.reads())
+                .thenCompose(page -> query.unconfirmed() || hasAll(page, query.ids())
+                        ? CompletableFuture.completedFuture(page)
+                        : read(wanted, search));
+    }
+
+    private static boolean hasAll(JobPage page, List<String> ids) {
+        return page.jobs().stream().map(Job::id).collect(Collectors.toSet()).containsAll(ids);
     }
 
     @Override
@@ -248,7 +266,7 @@ final class LeaderQueueService implements QueueService {
     public CompletableFuture<WorkerPage> workers(Principal principal, String queue, String after, int max) {
         QueueChecks.pageSize(max);
         QueueId id = id(queue);
-        return read(id, local -> {
+        return read(queues.serving(id), local -> {
             Map<String, Long> leased = new HashMap<>();
             for (LedQueue led : local) {
                 led.leader().leasedByWorker().forEach((worker, records) -> leased.merge(worker, records, Long::sum));
@@ -285,7 +303,8 @@ final class LeaderQueueService implements QueueService {
                 placed.queue(), Router.partition(placed.topic(), partition).partition());
     }
 
-    private <T> CompletableFuture<T> read(QueueId queue, Function<List<LedQueue>, T> reader) {
-        return NotLocalException.retrying(() -> reader.apply(queues.serving(queue)), env.reads());
+    private <T> CompletableFuture<T> read(List<LedQueue> local, Function<List<LedQueue>, T> reader) {
+        return ConfirmedLeaders.of(local, led -> led.leader().confirm())
+                .thenCompose(confirmed -> NotLocalException.retrying(() -> reader.apply(confirmed), env.reads()));
     }
 }

@@ -147,7 +147,8 @@ final class QueueRequests {
                 state(request),
                 request.getMax(),
                 request.getFromOffsetsMap(),
-                request.getNewestFirst());
+                request.getNewestFirst(),
+                request.getUnconfirmed());
     }
 
     private static Job.@Nullable State state(JobsRequest request) {

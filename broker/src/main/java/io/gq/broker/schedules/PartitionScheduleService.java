@@ -2,6 +2,7 @@ package io.gq.broker.schedules;
 
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
+import io.gq.broker.service.ConfirmedLeaders;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
 import io.gq.broker.service.RunMode;
@@ -69,7 +70,8 @@ final class PartitionScheduleService implements ScheduleService {
                 .flatMap(partition -> hosted.find(partition.group()).stream())
                 .filter(replica -> replica.leaderTerm() != PartitionStateMachine.NOT_LEADING)
                 .toList();
-        return CompletableFuture.supplyAsync(() -> page(led, new SchedulePage(after, recordsMax)), reads);
+        return ConfirmedLeaders.of(led, replica -> replica.deliveries().confirm())
+                .thenApplyAsync(confirmed -> page(confirmed, new SchedulePage(after, recordsMax)), reads);
     }
 
     private static Page page(List<HostedPartition> led, SchedulePage page) {

@@ -6,12 +6,14 @@ import io.gq.core.security.Resource;
 import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.ClusterDescription;
 import io.gq.core.service.ClusterService;
+import io.gq.core.service.MetadataStatus;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicSpec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The cluster, without the topics that the caller may not describe. */
 record AuthorizedCluster(Permissions permissions, ClusterService service) implements ClusterService {
@@ -100,6 +102,11 @@ record AuthorizedCluster(Permissions permissions, ClusterService service) implem
         Map<String, Object> shown = new HashMap<>(all.topics());
         shown.keySet().removeIf(topic -> !mayDescribe(principal, topic));
         return new TopicsState(all.imageVersion(), shown);
+    }
+
+    @Override
+    public CompletableFuture<MetadataStatus> confirmMetadata() {
+        return service.confirmMetadata();
     }
 
     @Override

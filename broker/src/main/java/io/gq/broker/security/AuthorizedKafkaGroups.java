@@ -75,6 +75,11 @@ record AuthorizedKafkaGroups(Permissions permissions, KafkaGroupService service)
     }
 
     @Override
+    public CompletableFuture<Void> confirmList() {
+        return service.confirmList();
+    }
+
+    @Override
     public List<GroupView> list(Principal principal) {
         return service.list(principal).stream()
                 .filter(group -> permissions

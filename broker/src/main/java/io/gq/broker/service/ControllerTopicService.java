@@ -211,7 +211,7 @@ public final class ControllerTopicService implements TopicService {
 
     @Override
     public Optional<String> nameOf(Principal principal, TopicId id) {
-        return images.ready().topic(id).map(TopicImage::name);
+        return images.ready().topic(id).or(() -> images.current().topic(id)).map(TopicImage::name);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.gq.core.TopicName;
 import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.ClusterDescription;
 import io.gq.core.service.ClusterService;
+import io.gq.core.service.MetadataStatus;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicSpec;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -29,6 +31,7 @@ public final class ImageClusterService implements ClusterService {
     private final Supplier<Node> node;
     private final Supplier<List<NodeId>> controllerVoters;
     private final ImageHolder images;
+    private final MetadataCatchUp catchUp;
     private final LeaderTable leaders;
     private final Descriptions descriptions;
     private final Router router;
@@ -43,6 +46,7 @@ public final class ImageClusterService implements ClusterService {
             Supplier<Node> node,
             Supplier<List<NodeId>> controllerVoters,
             ImageHolder images,
+            MetadataCatchUp catchUp,
             LeaderTable leaders,
             Descriptions descriptions,
             Router router,
@@ -51,6 +55,7 @@ public final class ImageClusterService implements ClusterService {
         this.node = node;
         this.controllerVoters = controllerVoters;
         this.images = images;
+        this.catchUp = catchUp;
         this.leaders = leaders;
         this.descriptions = descriptions;
         this.router = router;
@@ -149,6 +154,11 @@ public final class ImageClusterService implements ClusterService {
         Map<String, TopicImage> topics = new HashMap<>();
         named(image, names).forEach(topic -> topics.put(topic.name(), topic));
         return new TopicsState(image.version(), topics);
+    }
+
+    @Override
+    public CompletableFuture<MetadataStatus> confirmMetadata() {
+        return catchUp.confirm();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.gq.broker.service;
 
 import io.gq.broker.metadata.ImageHolder;
-import io.gq.controller.ClusterImage;
+import io.gq.controller.image.ClusterImage;
 import io.gq.core.service.MetadataStatus;
 import io.gq.core.time.Scheduler;
 import java.time.Duration;

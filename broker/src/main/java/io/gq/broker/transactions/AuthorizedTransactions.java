@@ -115,6 +115,11 @@ record AuthorizedTransactions(Permissions permissions, TransactionService servic
     }
 
     @Override
+    public CompletableFuture<Void> confirmList() {
+        return service.confirmList();
+    }
+
+    @Override
     public List<Description> list(Principal principal) {
         return service.list(principal).stream()
                 .filter(each -> permissions

@@ -205,6 +205,11 @@ final class ShardedTransactions implements TransactionService {
     }
 
     @Override
+    public CompletableFuture<Void> confirmList() {
+        return shards.confirmLeading();
+    }
+
+    @Override
     public List<Description> list(Principal principal) {
         ClusterImage image = images.image();
         return shards.leading().stream()

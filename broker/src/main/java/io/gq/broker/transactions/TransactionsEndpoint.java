@@ -115,7 +115,7 @@ final class TransactionsEndpoint extends TransactionsGrpc.TransactionsImplBase {
     public void list(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> out) {
         respond(
                 out,
-                caller -> CompletableFuture.completedFuture(transactions.list(caller)),
+                caller -> transactions.confirmList().thenApply(confirmed -> transactions.list(caller)),
                 all -> ListTransactionsResponse.newBuilder()
                         .addAllTransactions(all.stream()
                                 .filter(each -> request.getIncludeIdle() || each.startTimeMs() >= 0)

@@ -9,6 +9,7 @@ import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.ClusterDescription;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.FetchService;
+import io.gq.core.service.MetadataStatus;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService;
@@ -27,9 +28,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** A node whose answers a test gives by hand. */
 final class FakeServices implements ProduceService, FetchService, ClusterService, ProducerIdService {
+
+    volatile Supplier<CompletableFuture<MetadataStatus>> confirmations =
+            () -> CompletableFuture.completedFuture(MetadataStatus.CURRENT);
 
     static final int MESSAGE_BYTES_MAX = 1 << 20;
 
@@ -174,6 +179,11 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
     void changeTopics(long imageVersion) {
         topics = new TopicsState(imageVersion, Map.of("logs", imageVersion));
         leaderListeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public CompletableFuture<MetadataStatus> confirmMetadata() {
+        return confirmations.get();
     }
 
     @Override

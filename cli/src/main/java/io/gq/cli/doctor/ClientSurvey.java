@@ -60,7 +60,7 @@ final class ClientSurvey {
         List<Integer> nodes =
                 reports.values().stream().map(Inspection::node).distinct().toList();
         Map<Integer, List<Survey.Setting>> settings = nodes.isEmpty() ? Map.of() : settings(admin, nodes);
-        Optional<List<TopicDescription>> topics = cluster.flatMap(known -> attempt(admin::listTopics));
+        Optional<List<TopicDescription>> topics = cluster.flatMap(known -> attempt(admin::lastKnownTopics));
         Set<Integer> fullDisks = new TreeSet<>();
         for (BrokerDescription broker : cluster.map(ClusterDescription::brokers).orElse(List.of())) {
             if (broker.alive()

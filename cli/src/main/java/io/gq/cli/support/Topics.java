@@ -30,9 +30,9 @@ public final class Topics {
                 .findFirst();
     }
 
-    /** The listed topics, and the coordinator's topic if it exists and the caller may see it. */
+    /** The listed topics, and the coordinator's topic if it exists and the caller may see it. Needs no quorum of the controller. */
     public static List<TopicDescription> includingInternal(Admin admin) {
-        List<TopicDescription> topics = new ArrayList<>(admin.listTopics());
+        List<TopicDescription> topics = new ArrayList<>(admin.lastKnownTopics());
         try {
             topics.add(admin.topic(CoordinatorTopic.NAME));
         } catch (GqException e) {

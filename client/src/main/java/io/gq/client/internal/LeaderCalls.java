@@ -78,10 +78,20 @@ public final class LeaderCalls {
                     .map(leader -> at(
                             runtime, leader, method, request, runtime.config().requestTimeout()))
                     .toList();
-            return calls.stream()
+            List<R> responses = calls.stream()
                     .map(call -> Futures.join(call, String.valueOf(method.getBareMethodName())))
                     .toList();
+            // A broker that has lost a partition meanwhile responds without it, and the response does not say so.
+            TopicView after = Futures.join(runtime.metadata().topicNow(topic, timeout), "metadata of " + topic);
+            if (!leaders(after).equals(leaders(view))) {
+                throw new GqException(ErrorCode.LEADER_NOT_AVAILABLE, "The leaders of " + topic + " have changed.");
+            }
+            return responses;
         });
+    }
+
+    private static List<Integer> leaders(TopicView view) {
+        return view.partitions().stream().map(PartitionView::leader).toList();
     }
 
     /** Asks the leader of a partition. */

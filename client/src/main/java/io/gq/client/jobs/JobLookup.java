@@ -15,6 +15,7 @@ import io.gq.proto.v1.QueuesGrpc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -62,13 +63,13 @@ final class JobLookup {
             if (key != null) {
                 request.setKey(key);
             }
-            Deque<JobsResponse> responses = new ArrayDeque<>(
-                    leaders.all(QueuesGrpc.getJobsMethod(), request.build(), JobsResponse::getPartitionsList));
-            while (!responses.isEmpty()) {
-                JobsResponse response = responses.remove();
-                found.addAll(response.getJobsList());
-                response.getNextOffsetsMap()
-                        .forEach((partition, offset) -> responses.add(page(request, partition, offset)));
+            // Most leaders lack a job that exists, and confirming that costs each a quorum round.
+            List<JobInfo> jobs = search(request.setUnconfirmed(true));
+            Set<String> missing = new TreeSet<>(request.getIdsList());
+            jobs.forEach(job -> missing.remove(job.getId()));
+            found.addAll(jobs);
+            if (!missing.isEmpty()) {
+                found.addAll(search(request.setUnconfirmed(false).clearIds().addAllIds(missing)));
             }
         }
         if (key != null && !found.stream().allMatch(JobInfo::hasKey)) {
@@ -77,6 +78,19 @@ final class JobLookup {
                     "Selecting a job by key requires brokers of version 0.3.0 or later.");
         }
         return found.stream().map(JobLookup::status).toList();
+    }
+
+    private List<JobInfo> search(JobsRequest.Builder request) {
+        List<JobInfo> found = new ArrayList<>();
+        Deque<JobsResponse> responses = new ArrayDeque<>(
+                leaders.all(QueuesGrpc.getJobsMethod(), request.build(), JobsResponse::getPartitionsList));
+        while (!responses.isEmpty()) {
+            JobsResponse response = responses.remove();
+            found.addAll(response.getJobsList());
+            response.getNextOffsetsMap()
+                    .forEach((partition, offset) -> responses.add(page(request, partition, offset)));
+        }
+        return found;
     }
 
     /** Finds the one job that an operation refers to. */

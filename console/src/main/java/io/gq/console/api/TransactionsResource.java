@@ -1,7 +1,5 @@
 package io.gq.console.api;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.gq.console.cluster.Call;
 import io.gq.console.cluster.Cluster;
@@ -32,10 +30,13 @@ final class TransactionsResource {
                 "transactions.list",
                 Void.class,
                 new TypeReference<>() {},
-                (principal, none) -> completedFuture(cluster.local().transactions().list(principal).stream()
-                        .filter(each -> each.startTimeMs() >= 0)
-                        .map(TransactionsResource::view)
-                        .toList()));
+                (principal, none) -> cluster.local()
+                        .transactions()
+                        .confirmList()
+                        .thenApply(confirmed -> cluster.local().transactions().list(principal).stream()
+                                .filter(each -> each.startTimeMs() >= 0)
+                                .map(TransactionsResource::view)
+                                .toList()));
         abort = cluster.defineWrite(
                 "transactions.abort",
                 String.class,

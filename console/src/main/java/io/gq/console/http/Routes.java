@@ -3,6 +3,7 @@ package io.gq.console.http;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The operations of the API, with paths as in {@code openapi.yaml}. */
 public final class Routes {
@@ -69,6 +70,12 @@ public final class Routes {
         List<String> response = List.of("code", "state", "iss", "error", "error_description");
         routes.add(new Route("POST", path, List.of(), Kind.LOGIN, start));
         routes.add(new Route("GET", path + "/callback", response, Kind.CALLBACK, callback));
+    }
+
+    /** Replaces the handlers of the routes that were added so far. */
+    public void wrap(Function<Route, Handler> wrapper) {
+        routes.replaceAll(route ->
+                new Route(route.method(), route.path(), route.parameters(), route.kind(), wrapper.apply(route)));
     }
 
     public List<Route> all() {

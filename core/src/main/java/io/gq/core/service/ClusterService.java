@@ -7,6 +7,7 @@ import io.gq.core.record.BatchLimit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,12 @@ public interface ClusterService {
 
     /** How some topics are made; names as for {@link #leaders}. */
     TopicsState topics(Principal principal, List<String> names);
+
+    /**
+     * Waits up to a second until this node has every change that the controller has acknowledged. Costs a quorum round, and never fails. The
+     * listeners call it before they list what the metadata holds, or report something as absent.
+     */
+    CompletableFuture<MetadataStatus> confirmMetadata();
 
     /** Calls back after a leader, a topic's settings or its partitions changed, without saying which. The listener must not wait. */
     void onNews(Runnable listener);

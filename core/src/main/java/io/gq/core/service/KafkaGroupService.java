@@ -73,6 +73,9 @@ public interface KafkaGroupService {
 
     CompletableFuture<GroupView> describe(Principal principal, String group);
 
+    /** Completes once {@link #list} includes everything that was acknowledged before the call, or fails with a retriable code. */
+    CompletableFuture<Void> confirmList();
+
     /** Returns the groups that this broker coordinates. */
     List<GroupView> list(Principal principal);
 

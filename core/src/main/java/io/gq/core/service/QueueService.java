@@ -84,7 +84,7 @@ public interface QueueService {
     WorkStream subscribe(
             Principal principal, String queue, LeaseRequest request, Duration creditMax, WorkStream.Receiver receiver);
 
-    /** @return for each settlement null on success, or its failure, such as LEASE_LOST or NOT_LEADER */
+    /** @return for each settlement null on success, or its failure, such as LEASE_LOST or NOT_LEADER. A recent one that is repeated succeeds */
     CompletableFuture<List<@Nullable BrokerException>> settle(
             Principal principal, String queue, List<Settlement> settlements);
 
@@ -98,6 +98,7 @@ public interface QueueService {
      * @param max without ids: the limit for each partition
      * @param fromOffsets the partitions to search, each from an offset; if empty, all from the start
      * @param newestFirst without ids: list in descending order. The offsets here and in the page are then exclusive upper bounds
+     * @param unconfirmed with ids: skip the quorum round that confirms an absence. The page may then lack recent jobs
      */
     record JobQuery(
             List<String> ids,
@@ -106,10 +107,23 @@ public interface QueueService {
             Job.@Nullable State state,
             int max,
             Map<Integer, Long> fromOffsets,
-            boolean newestFirst) {}
+            boolean newestFirst,
+            boolean unconfirmed) {
+
+        public JobQuery(
+                List<String> ids,
+                @Nullable String key,
+                boolean payloads,
+                Job.@Nullable State state,
+                int max,
+                Map<Integer, Long> fromOffsets,
+                boolean newestFirst) {
+            this(ids, key, payloads, state, max, fromOffsets, newestFirst, false);
+        }
+    }
 
     /**
-     * @param partitions the requested partitions that this broker leads
+     * @param partitions the requested partitions that this broker leads, without those that could not confirm it
      * @param nextOffsets where to continue in the partitions that may have more results
      */
     record JobPage(List<Job> jobs, List<Integer> partitions, Map<Integer, Long> nextOffsets) {}

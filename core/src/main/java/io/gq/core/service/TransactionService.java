@@ -194,6 +194,9 @@ public interface TransactionService {
      */
     CompletableFuture<ProducerIdentity> commit(Principal principal, Producer producer, Written written);
 
+    /** Completes once {@link #list} includes everything that was acknowledged before the call, or fails with a retriable code. */
+    CompletableFuture<Void> confirmList();
+
     /** Returns the transactional ids that this broker coordinates, in every state. Cheap enough for a metrics scrape. */
     List<Description> list(Principal principal);
 

@@ -196,6 +196,11 @@ public final class DelayedDispatcher {
         return completions;
     }
 
+    /** See {@link LeaderContext#confirm}. */
+    public CompletableFuture<Void> confirm() {
+        return leader.confirm();
+    }
+
     public WaitingRecords records() {
         return new WaitingRecords(machine, machine.delays());
     }

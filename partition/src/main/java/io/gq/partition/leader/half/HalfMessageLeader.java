@@ -76,6 +76,11 @@ public final class HalfMessageLeader {
         this.undecided = new UndecidedMessages(machine);
     }
 
+    /** See {@link LeaderContext#confirm}. */
+    public CompletableFuture<Void> confirm() {
+        return leader.confirm();
+    }
+
     public UndecidedMessages undecided() {
         return undecided;
     }

@@ -15,6 +15,7 @@ import io.gq.broker.peer.ForwardingClient;
 import io.gq.broker.service.ControllerTopicService;
 import io.gq.broker.service.Descriptions;
 import io.gq.broker.service.ImageClusterService;
+import io.gq.broker.service.MetadataCatchUp;
 import io.gq.broker.service.Router;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.JobQueue;
@@ -45,6 +46,7 @@ import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.testing.FakeAuthentication;
+import io.gq.testing.ManualScheduler;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.security.SecureRandom;
@@ -168,6 +170,11 @@ class RestApiBenchmark {
                 () -> new ClusterService.Node("", NODE, Feature.LEVEL_KNOWN, Version.NUMBER, 1),
                 () -> List.of(NODE),
                 images,
+                new MetadataCatchUp(
+                        images,
+                        () -> CompletableFuture.completedFuture(images.image()),
+                        new ManualScheduler(),
+                        System::nanoTime),
                 leaders,
                 descriptions,
                 router,

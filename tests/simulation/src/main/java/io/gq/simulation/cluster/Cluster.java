@@ -70,6 +70,10 @@ public final class Cluster {
         return List.copyOf(byTerm.values());
     }
 
+    public Host host(int node) {
+        return machines.get(nodes().indexOf(node)).host();
+    }
+
     public SimulatedBucket bucket() {
         return bucket;
     }
