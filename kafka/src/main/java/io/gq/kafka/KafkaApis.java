@@ -47,6 +47,7 @@ final class KafkaApis {
         ReassignmentApis.register(apis, env);
         ElectionApi.register(apis, env);
         QuorumApi.register(apis, env);
+        apis.wrap(new MetadataCheck(() -> env.services().cluster().confirmMetadata(), env.workers())::guard);
         return apis;
     }
 }

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -55,6 +56,12 @@ public final class ApiRegistry {
         if (apis.putIfAbsent(key, api) != null) {
             throw new IllegalArgumentException(key.name + " is already registered");
         }
+    }
+
+    /** Replaces the handlers of the APIs that were added so far. */
+    public void wrap(BiFunction<ApiKeys, ApiHandler<ApiMessage>, ApiHandler<ApiMessage>> wrapper) {
+        apis.replaceAll((key, api) ->
+                new Api(key, api.versionMin(), api.versionMax(), api.errors(), wrapper.apply(key, api.handler())));
     }
 
     /** Makes a type of resource available to the config APIs. */

@@ -2,7 +2,6 @@ package io.gq.kafka.group;
 
 import static io.gq.kafka.group.GroupFields.bytes;
 import static io.gq.kafka.group.GroupFields.orNull;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.core.service.GroupView;
 import io.gq.core.service.KafkaGroupService;
@@ -37,15 +36,16 @@ record GroupAdminHandlers(KafkaGroupService groups, AuthorizedOperations operati
     CompletableFuture<ListGroupsResponseData> list(RequestContext context, ListGroupsRequestData request) {
         Predicate<String> states = filter(request.statesFilter());
         Predicate<String> types = filter(request.typesFilter());
-        return completedFuture(new ListGroupsResponseData()
-                .setGroups(groups.list(context.principal()).stream()
-                        .map(group -> new ListedGroup()
-                                .setGroupId(group.name())
-                                .setProtocolType(group.protocolType())
-                                .setGroupState(GroupFields.state(group))
-                                .setGroupType(GroupFields.type(group.type())))
-                        .filter(group -> states.test(group.groupState()) && types.test(group.groupType()))
-                        .toList()));
+        return groups.confirmList()
+                .thenApply(confirmed -> new ListGroupsResponseData()
+                        .setGroups(groups.list(context.principal()).stream()
+                                .map(group -> new ListedGroup()
+                                        .setGroupId(group.name())
+                                        .setProtocolType(group.protocolType())
+                                        .setGroupState(GroupFields.state(group))
+                                        .setGroupType(GroupFields.type(group.type())))
+                                .filter(group -> states.test(group.groupState()) && types.test(group.groupType()))
+                                .toList()));
     }
 
     private static Predicate<String> filter(List<String> values) {

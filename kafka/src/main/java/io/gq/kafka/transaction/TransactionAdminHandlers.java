@@ -1,7 +1,5 @@
 package io.gq.kafka.transaction;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.gq.core.ErrorCode;
@@ -30,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 record TransactionAdminHandlers(TransactionService transactions, InstantSource clock) {
 
     CompletableFuture<ListTransactionsResponseData> list(RequestContext context, ListTransactionsRequestData request) {
+        return transactions.confirmList().thenApply(confirmed -> listed(context, request));
+    }
+
+    private ListTransactionsResponseData listed(RequestContext context, ListTransactionsRequestData request) {
         Set<String> states = Set.copyOf(request.stateFilters());
         Set<Long> producers = Set.copyOf(request.producerIdFilters());
         Predicate<String> ids = idFilter(request.transactionalIdPattern());
@@ -52,7 +54,7 @@ record TransactionAdminHandlers(TransactionService transactions, InstantSource c
                                 .setTransactionState(name(each.state())));
             }
         }
-        return completedFuture(response);
+        return response;
     }
 
     private static Predicate<String> idFilter(@Nullable String pattern) {
