@@ -3,6 +3,7 @@ package io.gq.broker.routes;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.gq.broker.grpc.Requests;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.TenantStorage;
@@ -10,9 +11,11 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.RouteWire;
 import io.gq.controller.image.TopicImage;
+import io.gq.controller.image.Wire;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.TopicId;
 import io.gq.core.TopicName;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.BatchLimit;
@@ -23,6 +26,7 @@ import io.gq.core.service.TopicSpec;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.leader.route.Forward;
 import io.gq.partition.state.route.RouteMark;
+import io.gq.partition.state.route.RouteVersion;
 import io.gq.proto.v1.ForwardRoutedRequest;
 import io.gq.proto.v1.ForwardRoutedResponse;
 import java.nio.ByteBuffer;
@@ -33,9 +37,9 @@ import java.util.concurrent.CompletableFuture;
 record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage tenants) implements Forward.Sender {
 
     @Override
-    public CompletableFuture<Forward.Result> send(Forward forward, int targetPartitions) {
+    public CompletableFuture<Forward.Result> send(Forward forward, RouteVersion version) {
         return completedFuture(forward)
-                .thenCompose(batch -> deliver(batch, targetPartitions))
+                .thenCompose(batch -> deliver(batch, version))
                 .exceptionally(failure -> {
                     BrokerException cause = ErrorMapping.toBrokerException(failure);
                     throw new BrokerException(
@@ -43,19 +47,21 @@ record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage tenants
                 });
     }
 
-    private CompletableFuture<Forward.Result> deliver(Forward forward, int targetPartitions) {
+    private CompletableFuture<Forward.Result> deliver(Forward forward, RouteVersion version) {
         ClusterImage image = cluster.images().image();
         // Metadata without the route says nothing about its targets. If the route was deleted, its pump is closing.
         Route route = route(image, forward)
                 .orElseThrow(() -> new BrokerException(ErrorCode.NOT_READY, "This broker does not know the route."));
         TopicImage topic = image.topic(forward.target().topic()).orElse(null);
-        if (topic == null || topic.partitions().size() < targetPartitions || !route.mayWriteTo(topic.name())) {
+        if (topic == null
+                || topic.partitions().size() < version.destination(topic.name()).partitions()
+                || !route.mayWriteTo(topic.name(), version.revision())) {
             // A pump's metadata is at least as new as its versions, so this target was removed and then deleted.
             return completedFuture(new Forward.Result(false, forward.mark().nextOffset()));
         }
         NodeId leader = cluster.leader(topic, forward.target().partition());
         if (leader.equals(cluster.self())) {
-            return append(forward);
+            return append(forward, Optional.of(topic.id()));
         }
         ForwardRoutedRequest request = ForwardRoutedRequest.newBuilder()
                 .setClusterId(image.clusterId())
@@ -64,6 +70,7 @@ record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage tenants
                 .setFromOffset(forward.fromOffset())
                 .setNextOffset(forward.mark().nextOffset())
                 .setTopic(topic.name())
+                .setTopicId(Wire.topicId(topic.id()))
                 .setPartition(forward.target().partition())
                 .setBatch(UnsafeByteOperations.unsafeWrap(forward.batch()))
                 .build();
@@ -84,19 +91,22 @@ record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage tenants
         RecordBatches.checkProduced(batch, BatchLimit.LARGE.storedBytesMax());
         RouteMark mark = new RouteMark(
                 RouteWire.id(request.getRouteId()), request.getSourcePartition(), request.getNextOffset());
-        return append(new Forward(
-                        new TopicPartition(TopicName.check(request.getTopic()), request.getPartition()),
-                        request.getFromOffset(),
-                        mark,
-                        batch))
+        return append(
+                        new Forward(
+                                new TopicPartition(TopicName.check(request.getTopic()), request.getPartition()),
+                                request.getFromOffset(),
+                                mark,
+                                batch),
+                        Requests.topicId(request.getTopicId()))
                 .thenApply(result -> ForwardRoutedResponse.newBuilder()
                         .setAppended(result.appended())
                         .setMark(result.mark())
                         .build());
     }
 
-    private CompletableFuture<Forward.Result> append(Forward forward) {
-        TopicSpec topic = TopicSpec.named(forward.target().topic());
+    /** @param target keeps a batch that was in flight during a deletion out of a new topic with the same name */
+    private CompletableFuture<Forward.Result> append(Forward forward, Optional<TopicId> target) {
+        TopicSpec topic = new TopicSpec(target, forward.target().topic());
         HostedPartition replica =
                 cluster.router().leader(topic, forward.target().partition());
         checkTenant(forward, replica);

@@ -25,6 +25,6 @@ class RouteForwarderTest {
                 new RouteMark(new RouteId(UUID.randomUUID()), 0, 1),
                 ByteBuffer.allocate(0));
 
-        assertThatThrownBy(forwarder.send(forward, 1)::join).hasMessageContaining("does not know the route");
+        assertThatThrownBy(forwarder.send(forward, null)::join).hasMessageContaining("does not know the route");
     }
 }

@@ -24,6 +24,7 @@ public final class RouteWire {
                 .setRevision(route.revision())
                 .setPaused(route.paused())
                 .addAllFormerDestinations(route.formerDestinations())
+                .putAllAddedAt(route.addedAt())
                 .build();
     }
 
@@ -37,7 +38,8 @@ public final class RouteWire {
                 stored.getFirstPartitions(),
                 stored.getRevision(),
                 stored.getPaused(),
-                new TreeSet<>(stored.getFormerDestinationsList()));
+                new TreeSet<>(stored.getFormerDestinationsList()),
+                stored.getAddedAtMap());
     }
 
     public static RouteSpec toSpec(String source, RouteDefinition definition) {

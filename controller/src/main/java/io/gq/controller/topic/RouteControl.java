@@ -5,6 +5,7 @@ import io.gq.controller.image.Decision;
 import io.gq.controller.image.RouteWire;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.route.Route;
 import io.gq.core.route.RouteDefinition;
 import io.gq.proto.v1.ChangeRoute;
@@ -130,7 +131,8 @@ public final class RouteControl {
         Route revised = route.revised(definition);
         checkTopics(image, revised);
         requireTopic(image, definition.deadLetterTopic());
-        return store(image, revised, timestampMs);
+        boolean notesAdditions = image.featureLevel() >= Feature.NAMED_IDENTITIES.level();
+        return store(image, notesAdditions ? revised.addedSince(route) : revised, timestampMs);
     }
 
     private static ClusterImage store(ClusterImage image, Route route, long timestampMs) {

@@ -101,14 +101,53 @@ class RouteControlTest {
         Route route = create("r", "a", "b");
         change(route, ChangeRoute.newBuilder().setAlter(RouteWire.toSpec("", to("c"))));
         Route altered = cluster.image.route("r").orElseThrow();
-        assertThat(RouteWire.fromRecord(RouteWire.toRecord(altered)).mayWriteTo("b"))
+        assertThat(RouteWire.fromRecord(RouteWire.toRecord(altered)).mayWriteTo("b", 1))
                 .isTrue();
 
         deleteTopic("b");
 
         Route later = cluster.image.route("r").orElseThrow();
-        assertThat(later.mayWriteTo("b")).isFalse();
-        assertThat(later.mayWriteTo("c")).isTrue();
+        assertThat(later.mayWriteTo("b", 1)).isFalse();
+        assertThat(later.mayWriteTo("c", 2)).isTrue();
+    }
+
+    @Test
+    void shouldKeepABacklogFromANewTopicThatALaterRuleNames() {
+        cluster.image = cluster.image
+                .change(0)
+                .featureLevel(Feature.NAMED_IDENTITIES.level())
+                .build();
+        Route route = create("r", "a", "b");
+        alter(route, "c");
+        assertThat(alter(route, "b").mayWriteTo("b", 1))
+                .as("the same topic again")
+                .isTrue();
+        alter(route, "c");
+        deleteTopic("b");
+        cluster.create("b", 1, 1);
+
+        long added = alter(route, "b").revision();
+        Route stored = RouteWire.fromRecord(RouteWire.toRecord(alter(route, "c")));
+
+        assertThat(stored.mayWriteTo("b", added - 1)).isFalse();
+        assertThat(stored.mayWriteTo("b", added)).isTrue();
+        deleteTopic("b");
+        assertThat(cluster.image.route("r").orElseThrow().addedAt()).containsOnlyKeys("c");
+    }
+
+    @Test
+    void shouldStoreNoAdditionsThatOlderReplicasWouldLack() {
+        cluster.image = cluster.image
+                .change(0)
+                .featureLevel(Feature.NAMED_IDENTITIES.level() - 1)
+                .build();
+
+        assertThat(alter(create("r", "a", "b"), "c").addedAt()).isEmpty();
+    }
+
+    private Route alter(Route route, String target) {
+        change(route, ChangeRoute.newBuilder().setAlter(RouteWire.toSpec("", to(target))));
+        return cluster.image.route(route.name()).orElseThrow();
     }
 
     @Test

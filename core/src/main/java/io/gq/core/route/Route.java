@@ -4,7 +4,9 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicName;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -16,6 +18,7 @@ import java.util.regex.Pattern;
  * @param firstPartitions the source's partition count at creation; later partitions are always read from their first record
  * @param revision grows with every change that can alter where a record goes
  * @param formerDestinations topics that earlier definitions wrote to and that still exist, so that a backlog may still be copied there
+ * @param addedAt for a topic that a change added, the revision of that change; in earlier revisions, its name stood for another topic
  */
 public record Route(
         RouteId id,
@@ -26,7 +29,8 @@ public record Route(
         int firstPartitions,
         long revision,
         boolean paused,
-        SortedSet<String> formerDestinations) {
+        SortedSet<String> formerDestinations,
+        Map<String, Long> addedAt) {
     /** The first byte of the keys of the rows that hold the state of routes. */
     public static final byte ROW_PREFIX = 'R';
 
@@ -39,6 +43,7 @@ public record Route(
         TopicName.check(source);
         TopicName.check(definition.deadLetterTopic());
         formerDestinations = Collections.unmodifiableSortedSet(new TreeSet<>(formerDestinations));
+        addedAt = Collections.unmodifiableSortedMap(new TreeMap<>(addedAt));
     }
 
     /** A route whose destinations have never changed. */
@@ -51,7 +56,7 @@ public record Route(
             int firstPartitions,
             long revision,
             boolean paused) {
-        this(id, name, source, definition, fromStart, firstPartitions, revision, paused, new TreeSet<>());
+        this(id, name, source, definition, fromStart, firstPartitions, revision, paused, new TreeSet<>(), Map.of());
     }
 
     /** Returns the dead-letter topic of a route that names none. */
@@ -72,20 +77,48 @@ public record Route(
         SortedSet<String> former = new TreeSet<>(formerDestinations);
         former.addAll(definition.destinations());
         former.removeAll(changed.destinations());
-        return new Route(id, name, source, changed, fromStart, firstPartitions, revision + 1, paused, former);
+        return new Route(id, name, source, changed, fromStart, firstPartitions, revision + 1, paused, former, addedAt);
     }
 
     public Route withRevision(long changed) {
-        return new Route(id, name, source, definition, fromStart, firstPartitions, changed, paused, formerDestinations);
+        return new Route(
+                id, name, source, definition, fromStart, firstPartitions, changed, paused, formerDestinations, addedAt);
     }
 
     public Route withPaused(boolean changed) {
         return new Route(
-                id, name, source, definition, fromStart, firstPartitions, revision, changed, formerDestinations);
+                id,
+                name,
+                source,
+                definition,
+                fromStart,
+                firstPartitions,
+                revision,
+                changed,
+                formerDestinations,
+                addedAt);
     }
 
-    /** Whether the route may write to the topic. A backlog names its targets, and another topic may have taken such a name since. */
-    public boolean mayWriteTo(String topic) {
+    /** Returns this route with a note of the destinations to which the previous revision could not write. */
+    public Route addedSince(Route previous) {
+        Map<String, Long> added = new TreeMap<>(addedAt);
+        definition.destinations().stream()
+                .filter(topic -> !previous.writesTo(topic))
+                .forEach(topic -> added.put(topic, revision));
+        return withAddedAt(added);
+    }
+
+    public Route withAddedAt(Map<String, Long> added) {
+        return new Route(
+                id, name, source, definition, fromStart, firstPartitions, revision, paused, formerDestinations, added);
+    }
+
+    /** Whether the backlog of a revision may go to the topic. A backlog names its targets, and another topic may have taken such a name since. */
+    public boolean mayWriteTo(String topic, long backlogRevision) {
+        return writesTo(topic) && backlogRevision >= addedAt.getOrDefault(topic, 0L);
+    }
+
+    private boolean writesTo(String topic) {
         return formerDestinations.contains(topic) || definition.destinations().contains(topic);
     }
 
@@ -93,7 +126,9 @@ public record Route(
     public Route withoutFormerDestinations(Predicate<String> gone) {
         SortedSet<String> former = new TreeSet<>(formerDestinations);
         former.removeIf(gone);
-        return new Route(id, name, source, definition, fromStart, firstPartitions, revision, paused, former);
+        Map<String, Long> added = new TreeMap<>(addedAt);
+        added.keySet().removeIf(topic -> formerDestinations.contains(topic) && !former.contains(topic));
+        return new Route(id, name, source, definition, fromStart, firstPartitions, revision, paused, former, added);
     }
 
     private static String checkName(String name) {

@@ -140,7 +140,7 @@ final class RoutedPartitions {
                         scheduler,
                         memory,
                         gate,
-                        (forward, partitions) -> network.apply(forward),
+                        (forward, version) -> network.apply(forward),
                         RoutedPartitions::matcher),
                 newLedger(source),
                 SOURCE,

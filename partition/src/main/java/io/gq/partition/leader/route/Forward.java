@@ -2,6 +2,7 @@ package io.gq.partition.leader.route;
 
 import io.gq.core.TopicPartition;
 import io.gq.partition.state.route.RouteMark;
+import io.gq.partition.state.route.RouteVersion;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,7 +20,7 @@ public record Forward(TopicPartition target, long fromOffset, RouteMark mark, By
 
     /** Delivers a batch to the leader of its target partition. The result must complete within a timeout. */
     public interface Sender {
-        /** @param targetPartitions the partition count of the target topic, according to the version that planned the batch */
-        CompletableFuture<Result> send(Forward forward, int targetPartitions);
+        /** @param version the one that planned the batch */
+        CompletableFuture<Result> send(Forward forward, RouteVersion version);
     }
 }

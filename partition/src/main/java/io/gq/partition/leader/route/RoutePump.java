@@ -310,17 +310,15 @@ public final class RoutePump implements AutoCloseable {
         int count = RecordBatch.at(forward.batch(), 0).recordsCount();
         LongAdder counter =
                 topic.equals(version.definition().deadLetterTopic()) ? counters.deadLetters() : counters.copied();
-        return env.sender()
-                .send(forward, version.destination(topic).partitions())
-                .thenApply(result -> {
-                    counter.add(result.appended() ? count : 0);
-                    marks.merge(forward.target(), result.mark(), Math::max);
-                    // A deposed leader can also see this, but its successor has a new pump.
-                    if (result.mark() > machine.highWatermark()) {
-                        diverged = true;
-                    }
-                    return result.appended();
-                });
+        return env.sender().send(forward, version).thenApply(result -> {
+            counter.add(result.appended() ? count : 0);
+            marks.merge(forward.target(), result.mark(), Math::max);
+            // A deposed leader can also see this, but its successor has a new pump.
+            if (result.mark() > machine.highWatermark()) {
+                diverged = true;
+            }
+            return result.appended();
+        });
     }
 
     private void confirmed(RoundPlanner.Round round) {
