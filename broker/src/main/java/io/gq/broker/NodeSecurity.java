@@ -33,6 +33,7 @@ import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Principal;
+import io.gq.proto.v1.SecurityCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
@@ -171,6 +172,11 @@ final class NodeSecurity {
                 command -> CompletableFuture.completedFuture(command)
                         .thenCompose(change -> metadata.propose(proposals.changeSecurity(images.ready(), change)))
                         .thenApply(ClusterImage::security),
+                () -> metadata.latest().thenApply(image -> {
+                    // It fails like a change if the feature level is too low.
+                    var unused = proposals.changeSecurity(image, SecurityCommand.getDefaultInstance());
+                    return image.security();
+                }),
                 audit);
         InitialSecurity initial = new InitialSecurity(
                 new Principal(Principal.BROKER, runtime.node().toString()),

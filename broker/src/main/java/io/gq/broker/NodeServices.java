@@ -48,6 +48,7 @@ import io.gq.broker.security.ResourceNames;
 import io.gq.broker.service.ControllerTopicService;
 import io.gq.broker.service.Descriptions;
 import io.gq.broker.service.DiskRoom;
+import io.gq.broker.service.DryRunService;
 import io.gq.broker.service.ImageClusterService;
 import io.gq.broker.service.MetadataChanges;
 import io.gq.broker.service.PartitionFetchService;
@@ -63,14 +64,24 @@ import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.ActivityService;
 import io.gq.core.service.ByteBudget;
+import io.gq.core.service.ClassicGroupService;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.GroupProtocols;
+import io.gq.core.service.GroupService;
+import io.gq.core.service.HalfMessageService;
+import io.gq.core.service.KafkaGroupService;
+import io.gq.core.service.MoveService;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.ProducerIdService.ProducerIdentity;
+import io.gq.core.service.QueueService;
+import io.gq.core.service.RouteService;
+import io.gq.core.service.ScalingService;
+import io.gq.core.service.ScheduleService;
 import io.gq.core.service.Services;
+import io.gq.core.service.ShareGroupService;
 import io.gq.core.service.StorageService;
 import io.gq.core.service.TopicService;
 import io.grpc.BindableService;
@@ -167,7 +178,7 @@ final class NodeServices {
         ProducerIds producerIds = producerIds();
         ResourceNames names = new ImageNames(state.images()::image);
         TopicService authorizedTopics = AuthorizingServices.topics(authorizer, names, topics);
-        TopicService dryRunTopics = AuthorizingServices.topics(authorizer, names, topics(changes.dryRun()));
+        TopicService dryRunTopics = AuthorizingServices.topics(authorizer, names, dryRunTopics());
         FeatureContext node = new FeatureContext(
                 runtime,
                 state,
@@ -207,19 +218,43 @@ final class NodeServices {
                         serve(NodeSchedules.wire(node)),
                         serve(NodeHalfMessages.wire(node, state::stopping)),
                         serve(NodeMoves.wire(node, replicas, load::diskFull)),
-                        serve(transactions.wire(produce(RunMode.REAL))),
+                        serve(transactions.wire(produce(RunMode.REAL), produce(RunMode.DRY))),
                         serve(NodeRoutes.wire(node, authorizedTopics, dryRunTopics)),
                         node.budgets()));
+        dryRunServices = AuthorizingServices.of(authorizer, names, dryRunServices(groups, node.budgets()));
+    }
+
+    /** Built without the real services, so that a dry endpoint cannot reach one. */
+    private Services dryRunServices(ShardedGroupService groups, ProcessBudgets budgets) {
         // Allocating a producer id could change the metadata. No partition sees these, but a producer needs another
         // after each rejection.
         AtomicLong dryRunIds = new AtomicLong();
-        dryRunServices = AuthorizingServices.replacing(
-                services,
-                node.permissions(),
+        return new Services(
                 produce(RunMode.DRY),
-                topics(changes.dryRun()),
+                DryRunService.none(FetchService.class),
+                DryRunService.none(StorageService.class),
+                dryRunTopics(),
+                DryRunService.of(ClusterService.class, cluster(), "node", "onNews"),
+                DryRunService.none(ScalingService.class),
                 caller -> CompletableFuture.completedFuture(new ProducerIdentity(dryRunIds.incrementAndGet(), 0)),
-                new DryRunGroups(groups, state.images()));
+                DryRunService.of(
+                        GroupService.class, new DryRunGroups(groups, state.images()), "commit", "delete", "describe"),
+                new GroupProtocols(
+                        DryRunService.none(KafkaGroupService.class),
+                        DryRunService.none(ClassicGroupService.class),
+                        DryRunService.none(ShareGroupService.class)),
+                DryRunService.none(QueueService.class),
+                DryRunService.none(ScheduleService.class),
+                DryRunService.none(HalfMessageService.class),
+                DryRunService.none(MoveService.class),
+                transactions.dryRun(produce(RunMode.DRY)),
+                DryRunService.none(RouteService.class),
+                budgets);
+    }
+
+    private TopicService dryRunTopics() {
+        return DryRunService.of(
+                TopicService.class, topics(changes.dryRun()), "create", "preview", "alter", "addPartitions", "delete");
     }
 
     private <S> S serve(Wired<S> feature) {
@@ -237,7 +272,7 @@ final class NodeServices {
         return services;
     }
 
-    /** As {@link #services}, except that producing and changing topics or groups are dry runs. */
+    /** Serves the dry runs of producing and of changing topics or groups, and rejects everything else. */
     Services dryRunServices() {
         return dryRunServices;
     }
@@ -247,7 +282,21 @@ final class NodeServices {
     }
 
     SecurityAdminService dryRunSecurity() {
-        return security.dryRuns();
+        return DryRunService.of(
+                SecurityAdminService.class,
+                security.dryRuns(),
+                "setMode",
+                "createUser",
+                "alterUser",
+                "setPassword",
+                "deleteUser",
+                "createToken",
+                "revokeToken",
+                "createAcls",
+                "deleteAcls",
+                "alterQuota",
+                "putTenant",
+                "deleteTenant");
     }
 
     ActivityService activity() {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.core.BrokerException;
 import io.gq.core.CoordinatorTopic;
+import io.gq.core.ErrorCode;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.Principal;
 import java.util.Collections;
@@ -47,6 +48,9 @@ public record DryRunGroups(ShardedGroupService groups, ImageHolder images) imple
 
     @Override
     public CompletableFuture<Description> describe(Principal principal, String group) {
+        if (!hasCoordinators()) {
+            throw new BrokerException(ErrorCode.UNKNOWN_GROUP, "Group '" + group + "' does not exist.");
+        }
         return groups.describe(principal, group);
     }
 
@@ -55,10 +59,12 @@ public record DryRunGroups(ShardedGroupService groups, ImageHolder images) imple
         return groups.list(principal);
     }
 
-    /** Looking for the coordinator would create its topic. */
     private <T> CompletableFuture<T> atCoordinator(String group, T result) {
-        return images.ready().topic(CoordinatorTopic.NAME).isEmpty()
-                ? completedFuture(result)
-                : groups.at(group, coordinator -> completedFuture(result));
+        return hasCoordinators() ? groups.at(group, coordinator -> completedFuture(result)) : completedFuture(result);
+    }
+
+    /** Looking for a coordinator would create their topic. */
+    private boolean hasCoordinators() {
+        return images.ready().topic(CoordinatorTopic.NAME).isPresent();
     }
 }

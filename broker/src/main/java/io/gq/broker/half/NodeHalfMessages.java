@@ -4,6 +4,7 @@ import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
+import io.gq.broker.service.DryRunService;
 import io.gq.broker.service.RunMode;
 import io.gq.core.service.HalfMessageService;
 import io.gq.proto.v1.HalfMessagesGrpc;
@@ -36,7 +37,8 @@ public final class NodeHalfMessages {
                 service,
                 new HalfMessagesEndpoint(service),
                 DryRunMethods.of(
-                        new HalfMessagesEndpoint(dryRun),
+                        new HalfMessagesEndpoint(
+                                DryRunService.of(HalfMessageService.class, dryRun, "commit", "rollback", "recheck")),
                         HalfMessagesGrpc.getCommitMethod(),
                         HalfMessagesGrpc.getRollbackMethod(),
                         HalfMessagesGrpc.getRecheckMethod()));

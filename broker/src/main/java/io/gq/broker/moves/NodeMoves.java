@@ -6,6 +6,7 @@ import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
 import io.gq.broker.peer.ReplicaClient;
+import io.gq.broker.service.DryRunService;
 import io.gq.controller.move.MoveScheduler;
 import io.gq.core.NodeId;
 import io.gq.core.service.MoveService;
@@ -29,7 +30,15 @@ public final class NodeMoves {
                 service,
                 new MovesEndpoint(service, node.requestTimeout()),
                 DryRunMethods.of(
-                        new MovesEndpoint(service(node.dryRun(), order, replicas), node.requestTimeout()),
+                        new MovesEndpoint(
+                                DryRunService.of(
+                                        MoveService.class,
+                                        service(node.dryRun(), order, replicas),
+                                        "reassign",
+                                        "moveReplica",
+                                        "setReplicaCount",
+                                        "cancel"),
+                                node.requestTimeout()),
                         MovesGrpc.getReassignMethod(),
                         MovesGrpc.getMoveReplicaMethod(),
                         MovesGrpc.getSetReplicaCountMethod(),

@@ -11,6 +11,7 @@ import io.gq.broker.node.NodeThreads;
 import io.gq.broker.node.Wired;
 import io.gq.broker.peer.QueuePeer;
 import io.gq.broker.peer.QueuePeerClient;
+import io.gq.broker.service.DryRunService;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicService;
@@ -101,7 +102,17 @@ public final class NodeQueues {
 
     public Wired<QueueService> wire(TopicService dryRunTopics) {
         QueueService authorized = new AuthorizedQueues(node.permissions(), service);
-        QueueService dryRun = new AuthorizedQueues(node.permissions(), service(node.dryRun(), dryRunTopics));
+        QueueService dryRun = DryRunService.of(
+                QueueService.class,
+                new AuthorizedQueues(node.permissions(), service(node.dryRun(), dryRunTopics)),
+                "create",
+                "validate",
+                "alter",
+                "delete",
+                "purge",
+                "cancelCompletions",
+                "settle",
+                "deadLetters");
         return Wired.of(
                 authorized,
                 new QueuesEndpoint(authorized, node.budgets().fetch()),

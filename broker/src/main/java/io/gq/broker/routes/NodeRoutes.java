@@ -7,6 +7,7 @@ import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
 import io.gq.broker.peer.RoutePeerClient;
 import io.gq.broker.routes.rules.RuleSet;
+import io.gq.broker.service.DryRunService;
 import io.gq.core.service.RouteService;
 import io.gq.core.service.TopicService;
 import io.gq.partition.leader.route.RouteMemory;
@@ -55,7 +56,13 @@ public final class NodeRoutes {
                 service,
                 new RoutesEndpoint(service),
                 DryRunMethods.of(
-                        new RoutesEndpoint(service(node.dryRun(), cluster, dryRunTopics, sampler)),
+                        new RoutesEndpoint(DryRunService.of(
+                                RouteService.class,
+                                service(node.dryRun(), cluster, dryRunTopics, sampler),
+                                "create",
+                                "alter",
+                                "setPaused",
+                                "delete")),
                         RoutesGrpc.getCreateMethod(),
                         RoutesGrpc.getAlterMethod(),
                         RoutesGrpc.getSetPausedMethod(),

@@ -8,6 +8,7 @@ import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.ReplicaClient;
+import io.gq.broker.service.DryRunService;
 import io.gq.broker.service.MetadataChanges;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -45,7 +46,8 @@ public record NodeScaling(FeatureContext node, KnownRoster roster, BrokerReports
                 service,
                 new ScalingEndpoint(service),
                 DryRunMethods.of(
-                        new ScalingEndpoint(service(node.changes().dryRun())),
+                        new ScalingEndpoint(DryRunService.of(
+                                ScalingService.class, service(node.changes().dryRun()), "undrain", "cancelRebalance")),
                         ScalingGrpc.getUndrainMethod(),
                         ScalingGrpc.getCancelRebalanceMethod()));
     }

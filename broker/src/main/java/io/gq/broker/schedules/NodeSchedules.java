@@ -5,6 +5,7 @@ import io.gq.broker.metrics.PartitionMeters;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
+import io.gq.broker.service.DryRunService;
 import io.gq.core.service.ScheduleService;
 import io.gq.proto.v1.SchedulesGrpc;
 
@@ -26,7 +27,15 @@ public final class NodeSchedules {
                 service,
                 new SchedulesEndpoint(service),
                 DryRunMethods.of(
-                        new SchedulesEndpoint(service(node.dryRun())),
+                        new SchedulesEndpoint(DryRunService.of(
+                                ScheduleService.class,
+                                service(node.dryRun()),
+                                "put",
+                                "control",
+                                "delete",
+                                "cancel",
+                                "cancelByKey",
+                                "deliverNow")),
                         SchedulesGrpc.getPutMethod(),
                         SchedulesGrpc.getControlMethod(),
                         SchedulesGrpc.getDeleteMethod(),

@@ -5,8 +5,6 @@ import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.security.ResourceType;
 import io.gq.core.service.GroupProtocols;
-import io.gq.core.service.GroupService;
-import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
@@ -19,33 +17,6 @@ public final class AuthorizingServices {
     /** The same service, for callers who may do what they ask to the topics they name. */
     public static TopicService topics(Authorizer authorizer, ResourceNames names, TopicService service) {
         return new AuthorizedTopics(new Permissions(authorizer, names), service);
-    }
-
-    /** Replaces four of the wrapped services, and wraps the replacements. */
-    public static Services replacing(
-            Services wrapped,
-            Permissions permissions,
-            ProduceService produce,
-            TopicService topics,
-            ProducerIdService producerIds,
-            GroupService groups) {
-        return new Services(
-                new AuthorizedProduce(permissions, produce),
-                wrapped.fetch(),
-                wrapped.storage(),
-                new AuthorizedTopics(permissions, topics),
-                wrapped.cluster(),
-                wrapped.scaling(),
-                producerIds(permissions.authorizer(), producerIds),
-                new AuthorizedGroups(permissions, groups),
-                wrapped.groupProtocols(),
-                wrapped.queues(),
-                wrapped.schedules(),
-                wrapped.halfMessages(),
-                wrapped.moves(),
-                wrapped.transactions(),
-                wrapped.routes(),
-                wrapped.budgets());
     }
 
     /**

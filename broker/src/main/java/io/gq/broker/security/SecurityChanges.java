@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,15 +23,18 @@ public final class SecurityChanges {
 
     private final RandomGenerator random;
     private final Function<SecurityCommand, CompletableFuture<SecurityImage>> controller;
+    private final Supplier<CompletableFuture<SecurityImage>> latest;
     private final AuditSink audit;
 
     /** @param controller completes with an image that holds the change */
     public SecurityChanges(
             RandomGenerator random,
             Function<SecurityCommand, CompletableFuture<SecurityImage>> controller,
+            Supplier<CompletableFuture<SecurityImage>> latest,
             AuditSink audit) {
         this.random = random;
         this.controller = controller;
+        this.latest = latest;
         this.audit = audit;
     }
 
@@ -39,13 +43,11 @@ public final class SecurityChanges {
         return new SecurityChanges(
                 random,
                 command -> latest().thenApply(image -> {
-                    if (command.getChangeCase() == SecurityCommand.ChangeCase.CHANGE_NOT_SET) {
-                        return image;
-                    }
                     state.validate(command, clock.millis());
                     throw new BrokerException(
                             ErrorCode.DRY_RUN_PASSED, "The request is valid, and nothing was changed.");
                 }),
+                latest,
                 AuditSink.NONE);
     }
 
@@ -66,9 +68,9 @@ public final class SecurityChanges {
                 .thenAccept(image -> {});
     }
 
-    /** Completes with an image that holds every change made so far, through any broker. */
+    /** Completes with an image that holds every change made so far, through any broker. It logs nothing. */
     CompletableFuture<SecurityImage> latest() {
-        return controller.apply(SecurityCommand.getDefaultInstance());
+        return latest.get();
     }
 
     private void record(Action action, @Nullable Throwable failure) {

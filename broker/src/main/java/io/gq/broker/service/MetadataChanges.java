@@ -24,13 +24,16 @@ import java.util.function.Supplier;
 public final class MetadataChanges {
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
-    private final ControllerClient controller;
+    private interface Proposer {
+        CompletableFuture<ClusterImage> propose(Proposal proposal, Duration waitMax);
+    }
+
+    private final Proposer controller;
     private final ImageHolder images;
     private final Supplier<CompletableFuture<ClusterImage>> latest;
     private final LeaderTable leaders;
     private final Scheduler scheduler;
     private final Duration timeout;
-    private final RunMode mode;
 
     /** @param timeout for a change to be recorded */
     public MetadataChanges(
@@ -40,18 +43,24 @@ public final class MetadataChanges {
             LeaderTable leaders,
             Scheduler scheduler,
             Duration timeout) {
-        this(controller, images, latest, leaders, scheduler, timeout, RunMode.REAL);
+        this(
+                (proposal, waitMax) -> controller
+                        .propose(proposal.command(), waitMax)
+                        .thenCompose(reply -> images.await(reply.getImageVersion())),
+                images,
+                latest,
+                leaders,
+                scheduler,
+                timeout);
     }
 
     private MetadataChanges(
-            ControllerClient controller,
+            Proposer controller,
             ImageHolder images,
             Supplier<CompletableFuture<ClusterImage>> latest,
             LeaderTable leaders,
             Scheduler scheduler,
-            Duration timeout,
-            RunMode mode) {
-        this.mode = mode;
+            Duration timeout) {
         this.controller = controller;
         this.images = images;
         this.latest = latest;
@@ -60,9 +69,16 @@ public final class MetadataChanges {
         this.timeout = timeout;
     }
 
-    /** Returns an instance that proposes nothing. It fails with DRY_RUN_PASSED if the controller has a quorum. */
+    /** Returns an instance that has no way to propose. It fails with DRY_RUN_PASSED if the controller has a quorum. */
     public MetadataChanges dryRun() {
-        return new MetadataChanges(controller, images, latest, leaders, scheduler, timeout, RunMode.DRY);
+        Proposer none = (proposal, waitMax) ->
+                latest.get().thenCompose(image -> CompletableFuture.failedFuture(RunMode.passed()));
+        return new MetadataChanges(none, images, latest, leaders, scheduler, timeout);
+    }
+
+    /** Completes with an image that holds every change made so far, through any broker. It logs nothing. */
+    public CompletableFuture<ClusterImage> latest() {
+        return latest.get();
     }
 
     /** Completes with an image that holds the change. */
@@ -71,12 +87,7 @@ public final class MetadataChanges {
     }
 
     public CompletableFuture<ClusterImage> propose(Proposal proposal, Duration waitMax) {
-        if (mode == RunMode.DRY) {
-            return latest.get().thenCompose(image -> CompletableFuture.failedFuture(RunMode.passed()));
-        }
-        return controller
-                .propose(proposal.command(), waitMax)
-                .thenCompose(reply -> images.await(reply.getImageVersion()));
+        return controller.propose(proposal, waitMax);
     }
 
     /**

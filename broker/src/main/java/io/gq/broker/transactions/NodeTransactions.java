@@ -6,6 +6,7 @@ import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
+import io.gq.broker.service.DryRunService;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.RunMode;
@@ -48,7 +49,7 @@ public final class NodeTransactions {
         return peers;
     }
 
-    public Wired<TransactionService> wire(PartitionProduceService produce) {
+    public Wired<TransactionService> wire(PartitionProduceService produce, PartitionProduceService dryRunProduce) {
         TransactionService unchecked = service(produce, RunMode.REAL);
         TransactionMeters.register(
                 node.runtime().metrics(), node.runtime().clock(), () -> unchecked.list(Principal.ANONYMOUS));
@@ -57,11 +58,20 @@ public final class NodeTransactions {
                 service,
                 new TransactionsEndpoint(service),
                 DryRunMethods.of(
-                        new TransactionsEndpoint(
-                                new AuthorizedTransactions(node.permissions(), service(produce, RunMode.DRY))),
+                        new TransactionsEndpoint(dryRun(dryRunProduce)),
                         TransactionsGrpc.getAbortMethod(),
                         TransactionsGrpc.getAbortInPartitionMethod()),
                 new TransactionPeerEndpoint(peers.images(), peers.local()));
+    }
+
+    /** Authorizes its callers. */
+    public TransactionService dryRun(PartitionProduceService dryRunProduce) {
+        return DryRunService.of(
+                TransactionService.class,
+                new AuthorizedTransactions(node.permissions(), service(dryRunProduce, RunMode.DRY)),
+                "produce",
+                "abort",
+                "abortInPartition");
     }
 
     private TransactionService service(PartitionProduceService produce, RunMode mode) {

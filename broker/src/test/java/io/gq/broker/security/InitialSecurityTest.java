@@ -31,6 +31,7 @@ class InitialSecurityTest {
                             ? CompletableFuture.completedFuture(controller.security())
                             : CompletableFuture.failedFuture(new BrokerException(decision.error(), decision.message()));
                 },
+                () -> CompletableFuture.completedFuture(controller.security()),
                 AuditSink.NONE);
         InitialSecurity lagging = new InitialSecurity(
                 LocalSecurity.BROKER,

@@ -84,6 +84,12 @@ final class LocalSecurity {
                             ? CompletableFuture.completedFuture(image.security())
                             : CompletableFuture.failedFuture(new BrokerException(decision.error(), decision.message()));
                 },
+                () -> {
+                    if (announcing) {
+                        state.changed();
+                    }
+                    return CompletableFuture.completedFuture(image.security());
+                },
                 audit::add);
         logins = new Logins(
                 env,
