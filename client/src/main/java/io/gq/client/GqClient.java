@@ -1,6 +1,7 @@
 package io.gq.client;
 
 import io.gq.client.admin.Admin;
+import io.gq.client.admin.Pins;
 import io.gq.client.admin.Scaling;
 import io.gq.client.admin.Security;
 import io.gq.client.backup.Backups;
@@ -130,6 +131,11 @@ public final class GqClient implements AutoCloseable {
     /** Returns a builder for a consumer of the named queue. */
     public QueueConsumer.Builder queueConsumer(String queue) {
         return new QueueConsumer.Builder(runtime, queue);
+    }
+
+    /** Ties names to the objects that have them now, so that a later change cannot reach their successors. */
+    public Pins pins() {
+        return new Pins(runtime);
     }
 
     /**

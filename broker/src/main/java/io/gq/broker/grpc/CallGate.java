@@ -9,6 +9,7 @@ import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.service.DryRunNames;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.BrokerGrpc;
@@ -19,10 +20,12 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.StreamSupport;
 
 /**
  * Every call passes here: it is authenticated, and is refused if the authorizer does not allow its method. Counts the
@@ -35,6 +38,9 @@ final class CallGate implements ServerInterceptor {
 
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Metadata.Key<String> EXPECTED =
+            Metadata.Key.of(Identity.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
     private final FrontDoorMetrics metrics;
     private final AtomicInteger underWay = new AtomicInteger();
@@ -97,7 +103,7 @@ final class CallGate implements ServerInterceptor {
             Metadata headers,
             ServerCallHandler<Q, A> next) {
         try {
-            Principal user = shared.principal();
+            Principal user = shared.principal().expecting(expected(headers));
             String method = call.getMethodDescriptor().getFullMethodName();
             Principal caller = DryRunNames.real(method).equals(method) ? user : user.inDryRun();
             connection.client().identify(user, headers.get(USER_AGENT));
@@ -114,6 +120,15 @@ final class CallGate implements ServerInterceptor {
             shared.release();
             throw e;
         }
+    }
+
+    private static List<Identity> expected(Metadata headers) {
+        Iterable<String> values = headers.getAll(EXPECTED);
+        return values == null
+                ? List.of()
+                : StreamSupport.stream(values.spliterator(), false)
+                        .map(Identity::decode)
+                        .toList();
     }
 
     private <Q, A> ServerCall.Listener<Q> start(

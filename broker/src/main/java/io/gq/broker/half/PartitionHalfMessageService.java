@@ -96,7 +96,7 @@ final class PartitionHalfMessageService implements HalfMessageService {
 
     @Override
     public CompletableFuture<Long> commit(Principal principal, Target target) {
-        HostedPartition replica = leader(target.topic(), target.partition());
+        HostedPartition replica = leader(env.router().expected(principal, target.topic()), target.partition());
         env.room().check(topic(target.topic()), target.partition());
         mode.beforeChange();
         return call(replica, leader -> leader.commit(target.id()));
@@ -104,7 +104,7 @@ final class PartitionHalfMessageService implements HalfMessageService {
 
     @Override
     public CompletableFuture<Void> rollback(Principal principal, Target target) {
-        HostedPartition replica = leader(target.topic(), target.partition());
+        HostedPartition replica = leader(env.router().expected(principal, target.topic()), target.partition());
         return call(replica, leader -> {
             // The rollback of an unknown id also appends a marker, and no prepare has paid for that.
             if (!leader.knows(target.id())) {
@@ -172,7 +172,7 @@ final class PartitionHalfMessageService implements HalfMessageService {
     }
 
     private HostedPartition leader(TopicSpec topic, int partition) {
-        return env.router().leader(TopicSpec.named(topic(topic).name()), partition);
+        return env.router().leader(new TopicSpec(topic.id(), topic(topic).name()), partition);
     }
 
     private TopicImage topic(TopicSpec spec) {

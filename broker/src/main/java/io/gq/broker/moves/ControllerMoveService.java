@@ -113,9 +113,11 @@ final class ControllerMoveService implements MoveService {
     @Override
     public CompletableFuture<List<Target>> setReplicaCount(
             Principal principal, String topic, int count, Duration timeout) {
-        return change(
-                timeout,
-                image -> MoveCommands.replaceTargets(image, ReplicaCountPlan.of(image, topic(image, topic), count)));
+        return change(timeout, image -> {
+            TopicImage found = topic(image, topic);
+            principal.requireExpected(found.identity());
+            return MoveCommands.replaceTargets(image, ReplicaCountPlan.of(image, found, count));
+        });
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.gq.controller.image.BrokerImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.ForwardRequest;
 import io.gq.proto.v1.ForwardResponse;
@@ -82,6 +83,9 @@ public final class ForwardingClient implements Peers, AutoCloseable {
                 .setListener(principal.origin().listener())
                 .setAddress(principal.origin().address())
                 .setEncrypted(principal.origin().encrypted())
+                .addAllExpected(principal.origin().expected().stream()
+                        .map(Identity::encode)
+                        .toList())
                 .setCall(call)
                 .setArgument(ByteString.copyFrom(argument))
                 .build();

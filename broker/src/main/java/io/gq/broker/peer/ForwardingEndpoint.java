@@ -9,6 +9,7 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.console.cluster.Cluster;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.Identity;
 import io.gq.core.service.LoginMethod;
 import io.gq.core.service.Origin;
 import io.gq.core.service.Principal;
@@ -62,11 +63,15 @@ public final class ForwardingEndpoint extends ForwardingGrpc.ForwardingImplBase 
 
     private static Principal caller(ForwardRequest request) {
         return new Principal(
-                request.getPrincipalType(),
-                request.getPrincipalName(),
-                request.getLoginMethod().isEmpty() ? LoginMethod.NONE : LoginMethod.valueOf(request.getLoginMethod()),
-                request.getTokenId(),
-                new Origin(request.getListener(), request.getAddress(), request.getEncrypted()),
-                request.getRolesList());
+                        request.getPrincipalType(),
+                        request.getPrincipalName(),
+                        request.getLoginMethod().isEmpty()
+                                ? LoginMethod.NONE
+                                : LoginMethod.valueOf(request.getLoginMethod()),
+                        request.getTokenId(),
+                        new Origin(request.getListener(), request.getAddress(), request.getEncrypted()),
+                        request.getRolesList())
+                .expecting(
+                        request.getExpectedList().stream().map(Identity::decode).toList());
     }
 }

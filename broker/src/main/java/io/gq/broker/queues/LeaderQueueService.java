@@ -88,12 +88,12 @@ final class LeaderQueueService implements QueueService {
 
     @Override
     public CompletableFuture<Queue> alter(Principal principal, String name, UnaryOperator<QueuePolicy> change) {
-        return admin.alter(name, change);
+        return admin.alter(principal, name, change);
     }
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, String name) {
-        return admin.delete(name);
+        return admin.delete(principal, name);
     }
 
     @Override
@@ -191,6 +191,7 @@ final class LeaderQueueService implements QueueService {
     public CompletableFuture<List<@Nullable BrokerException>> settle(
             Principal principal, String queue, List<Settlement> settlements) {
         QueueImage image = queues.require(queue).queue();
+        principal.requireExpected(image.identity());
         mode.beforeChange();
         return new SettleCall(queues, image, settlements, false).start();
     }
@@ -220,6 +221,7 @@ final class LeaderQueueService implements QueueService {
     public CompletableFuture<Long> purge(Principal principal, String queue, int partition) {
         QueueChecks.feature(env.images(), Feature.STORED_TABLES, "purging a queue");
         LedQueue led = serving(queue, partition);
+        principal.requireExpected(led.queue().identity());
         mode.beforeChange();
 
         if (!led.queue().policy().jobs()) {
@@ -233,6 +235,7 @@ final class LeaderQueueService implements QueueService {
     @Override
     public CompletableFuture<Long> cancelCompletions(Principal principal, String queue, int partition) {
         LedQueue led = serving(queue, partition);
+        principal.requireExpected(led.queue().identity());
         mode.beforeChange();
 
         if (!led.queue().policy().jobs()) {
@@ -268,6 +271,7 @@ final class LeaderQueueService implements QueueService {
         QueueChecks.feature(env.images(), Feature.STORED_TABLES, "managing dead letters in the broker");
         QueueChecks.scan(scan);
         LedQueue led = serving(scan.queue(), scan.partition());
+        principal.requireExpected(led.queue().identity());
         if (scan.action() == LetterScan.Action.REDRIVE) {
             env.tenants().checkRoom(led.topic().name());
             env.room().check(led.topic(), led.partition());

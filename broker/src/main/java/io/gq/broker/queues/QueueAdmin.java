@@ -173,10 +173,12 @@ final class QueueAdmin {
         });
     }
 
-    CompletableFuture<Queue> alter(String name, UnaryOperator<QueuePolicy> change) {
+    CompletableFuture<Queue> alter(Principal principal, String name, UnaryOperator<QueuePolicy> change) {
         QueueChecks.feature(images, Feature.STORED_TABLES, "altering a queue");
         ClusterImage image = images.current();
-        return alter(image, find(image, name), change, ALTER_ATTEMPTS);
+        PlacedQueue placed = find(image, name);
+        principal.requireExpected(placed.queue().identity());
+        return alter(image, placed, change, ALTER_ATTEMPTS);
     }
 
     private CompletableFuture<Queue> alter(
@@ -212,9 +214,10 @@ final class QueueAdmin {
         });
     }
 
-    CompletableFuture<Void> delete(String name) {
+    CompletableFuture<Void> delete(Principal principal, String name) {
         ClusterImage image = images.ready();
         PlacedQueue placed = find(image, name);
+        principal.requireExpected(placed.queue().identity());
         // Brokers below level 3 may lack the call that confirms it.
         return changes.propose(proposals.deleteQueue(image, name))
                 .thenCompose(newer -> images.has(Feature.STORED_TABLES)

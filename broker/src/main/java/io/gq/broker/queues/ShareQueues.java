@@ -20,6 +20,7 @@ import io.gq.core.TopicId;
 import io.gq.core.TopicName;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.security.Tenant;
+import io.gq.core.service.Principal;
 import io.gq.core.service.ShareGroupService;
 import io.gq.core.service.ShareGroupService.Partition;
 import io.gq.core.service.ShareGroupService.Progress;
@@ -113,16 +114,18 @@ public final class ShareQueues {
 
     public CompletableFuture<Void> delete(String group, TopicId id) {
         TopicImage topic = topic(id);
-        return admin.delete(find(topic, group)
-                .orElseThrow(() -> new BrokerException(
-                        ErrorCode.UNKNOWN_TOPIC,
-                        "Share group '" + group + "' has no offsets for topic '" + topic.name() + "'."))
-                .name());
+        return admin.delete(
+                Principal.ANONYMOUS,
+                find(topic, group)
+                        .orElseThrow(() -> new BrokerException(
+                                ErrorCode.UNKNOWN_TOPIC,
+                                "Share group '" + group + "' has no offsets for topic '" + topic.name() + "'."))
+                        .name());
     }
 
     public CompletableFuture<Void> deleteAll(String group) {
         return all(findAll(cluster.images().current(), group).stream()
-                .map(placed -> admin.delete(placed.queue().name())));
+                .map(placed -> admin.delete(Principal.ANONYMOUS, placed.queue().name())));
     }
 
     /** Changes a group's settings, and applies those that are queue policies to its existing queues. */
@@ -142,7 +145,8 @@ public final class ShareQueues {
                     changed.test(GroupSettings.LOCK_DURATION) ? settings.lockDuration() : policy.lease(),
                     changed.test(GroupSettings.DELIVERY_LIMIT) ? settings.deliveryLimit() : policy.attemptsMax());
             return all(findAll(image, group).stream()
-                    .map(placed -> admin.alter(placed.queue().name(), change)));
+                    .map(placed ->
+                            admin.alter(Principal.ANONYMOUS, placed.queue().name(), change)));
         });
     }
 

@@ -18,6 +18,7 @@ import io.gq.core.Feature;
 import io.gq.core.route.Route;
 import io.gq.core.route.RouteDefinition;
 import io.gq.core.route.RouteProgress;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.RouteService;
 import io.gq.core.service.TopicService;
@@ -25,6 +26,7 @@ import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.ChangeRoute;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -86,7 +88,7 @@ final class ClusterRouteService implements RouteService {
     public CompletableFuture<Route> alter(
             Principal principal, String name, RouteDefinition definition, boolean validateOnly) {
         return latestImage().thenCompose(image -> {
-            Route present = find(image, name);
+            Route present = expected(principal, image, name);
             Route route = present.revised(
                     definition.orDeadLetterTopic(present.definition().deadLetterTopic()));
             RouteControl.checkTopics(image, route);
@@ -132,15 +134,16 @@ final class ClusterRouteService implements RouteService {
     @Override
     public CompletableFuture<Route> setPaused(Principal principal, String name, boolean paused) {
         return latestImage()
-                .thenCompose(image ->
-                        propose(find(image, name), ChangeRoute.newBuilder().setPaused(paused)))
+                .thenCompose(image -> propose(
+                        expected(principal, image, name),
+                        ChangeRoute.newBuilder().setPaused(paused)))
                 .thenCompose(image -> confirmed(image, name));
     }
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, String name) {
         return latestImage()
-                .thenApply(image -> find(image, name))
+                .thenApply(image -> expected(principal, image, name))
                 .thenCompose(route -> propose(route, ChangeRoute.newBuilder().setDelete(true))
                         .thenCompose(image -> survey.await(image, route, result -> true))
                         .thenAccept(applied -> {}));
@@ -167,6 +170,9 @@ final class ClusterRouteService implements RouteService {
                     });
             Route kept = route.withoutFormerDestinations(
                     topic -> !image.topic(topic).map(TopicImage::loading).orElse(false));
+            if (image.featureLevel() < Feature.NAMED_IDENTITIES.level()) {
+                kept = kept.withAddedAt(Map.of()); // older replicas of the controller would not store it
+            }
             return propose(kept, ChangeRoute.newBuilder().setCreate(RouteWire.toRecord(kept)))
                     .thenApply(newer -> find(newer, route.name()));
         });
@@ -245,6 +251,12 @@ final class ClusterRouteService implements RouteService {
 
     private static void checkConditions(RouteDefinition definition) {
         RuleSet unused = new RuleSet(definition);
+    }
+
+    private static Route expected(Principal principal, ClusterImage image, String name) {
+        Route route = find(image, name);
+        principal.requireExpected(Identity.Kind.ROUTE.of(name, route.id()));
+        return route;
     }
 
     private static Route find(ClusterImage image, String name) {

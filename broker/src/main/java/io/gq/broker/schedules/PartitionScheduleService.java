@@ -11,6 +11,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicName;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordKeys;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.TopicSpec;
@@ -84,18 +85,18 @@ final class PartitionScheduleService implements ScheduleService {
 
     @Override
     public CompletableFuture<Void> cancel(Principal principal, TopicSpec topic, int partition, long offset) {
-        return changing(leader(topic, partition)).cancel(offset);
+        return changing(leader(router.expected(principal, topic), partition)).cancel(offset);
     }
 
     @Override
     public CompletableFuture<Cancelled> cancelByKey(
             Principal principal, TopicSpec topic, int partition, ByteBuffer key, long fromOffset) {
-        return changing(leader(topic, partition)).cancelByKey(key, fromOffset);
+        return changing(leader(router.expected(principal, topic), partition)).cancelByKey(key, fromOffset);
     }
 
     @Override
     public CompletableFuture<Void> deliverNow(Principal principal, TopicSpec topic, int partition, long offset) {
-        return changing(writable(topic, partition)).deliverNow(offset);
+        return changing(writable(router.expected(principal, topic), partition)).deliverNow(offset);
     }
 
     @Override
@@ -172,7 +173,18 @@ final class PartitionScheduleService implements ScheduleService {
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, TopicSpec topic, String name) {
-        return changing(leader(topic, NAMES_PARTITION)).delete(name);
+        HostedPartition replica = leader(router.expected(principal, topic), NAMES_PARTITION);
+        if (!principal.expects(Identity.Kind.SCHEDULE)) {
+            return changing(replica).delete(name);
+        }
+        String qualified = Identity.scheduleName(replica.name().topic(), name);
+        return replica.deliveries().named(name, 1).thenCompose(first -> {
+            first.stream()
+                    .filter(found -> found.name().equals(name))
+                    .forEach(found -> principal.requireExpected(Identity.Kind.SCHEDULE.of(
+                            qualified, found.position().offset())));
+            return changing(replica).delete(name);
+        });
     }
 
     private DelayedDispatcher changing(HostedPartition replica) {

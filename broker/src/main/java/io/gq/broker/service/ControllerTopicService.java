@@ -149,9 +149,15 @@ public final class ControllerTopicService implements TopicService {
         return placed(image, proposals.addPartitions(image, load, spec, partitions), placement);
     }
 
-    private Proposal alteration(String topic, Map<String, String> set, List<String> unset) {
+    private Proposal alteration(Principal principal, String topic, Map<String, String> set, List<String> unset) {
         TopicSpec spec = TopicSpec.named(TopicName.check(topic));
-        return proposals.alterTopic(images.current(), spec, set, unset);
+        return proposals.alterTopic(expected(principal, images.current(), topic), spec, set, unset);
+    }
+
+    /** Returns the image, unless its topic is not the one that the caller means. A proposal names the id that it finds there. */
+    private static ClusterImage expected(Principal principal, ClusterImage image, String topic) {
+        image.topic(topic).ifPresent(found -> principal.requireExpected(found.identity()));
+        return image;
     }
 
     private TopicDescription previewOf(Proposal proposal, String topic) {
@@ -161,8 +167,9 @@ public final class ControllerTopicService implements TopicService {
     @Override
     public CompletableFuture<TopicDescription> addPartitions(
             Principal principal, String topic, int partitions, List<List<NodeId>> placement, Duration waitMax) {
-        Proposal proposal =
-                pending.reserve(loads.get(), (image, load) -> addition(image, load, topic, partitions, placement));
+        Proposal proposal = pending.reserve(
+                loads.get(),
+                (image, load) -> addition(expected(principal, image, topic), load, topic, partitions, placement));
         TopicId id = Wire.topicId(proposal.command().getAddPartitions().getTopicId());
         return changes.propose(
                         proposal,
@@ -177,7 +184,7 @@ public final class ControllerTopicService implements TopicService {
     @Override
     public CompletableFuture<TopicDescription> alter(
             Principal principal, String topic, Map<String, String> set, List<String> unset) {
-        Proposal proposal = alteration(topic, set, unset);
+        Proposal proposal = alteration(principal, topic, set, unset);
         TopicId id = Wire.topicId(proposal.command().getAlterTopic().getTopicId());
         return changes.propose(proposal).thenApply(image -> descriptions.topic(topic(image, id)));
     }
@@ -185,7 +192,8 @@ public final class ControllerTopicService implements TopicService {
     @Override
     public CompletableFuture<Void> delete(Principal principal, String topic, Duration waitMax) {
         TopicName.check(topic);
-        return delete(proposals.deleteTopic(images.current(), TopicSpec.named(topic)), waitMax);
+        return delete(
+                proposals.deleteTopic(expected(principal, images.current(), topic), TopicSpec.named(topic)), waitMax);
     }
 
     public CompletableFuture<Void> delete(Proposal proposal, Duration waitMax) {
@@ -206,7 +214,7 @@ public final class ControllerTopicService implements TopicService {
     @Override
     public TopicDescription previewAlter(
             Principal principal, String topic, Map<String, String> set, List<String> unset) {
-        return previewOf(alteration(topic, set, unset), topic);
+        return previewOf(alteration(principal, topic, set, unset), topic);
     }
 
     @Override

@@ -15,6 +15,8 @@ import io.gq.core.NotLeaderException;
 import io.gq.core.TopicId;
 import io.gq.core.TopicPartition;
 import io.gq.core.replication.Leadership;
+import io.gq.core.service.Identity;
+import io.gq.core.service.Principal;
 import io.gq.core.service.TopicSpec;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +68,20 @@ public final class Router {
     public TopicImage currentTopic(TopicSpec spec) {
         ClusterImage unused = images.current();
         return topic(spec);
+    }
+
+    /**
+     * Adds the topic's id if the caller means a particular topic, so that no later lookup finds its successor.
+     *
+     * @throws BrokerException CONFLICT if it has been replaced already
+     */
+    public TopicSpec expected(Principal principal, TopicSpec spec) {
+        if (!principal.expects(Identity.Kind.TOPIC)) {
+            return spec;
+        }
+        TopicImage topic = currentTopic(spec);
+        principal.requireExpected(topic.identity());
+        return new TopicSpec(Optional.of(topic.id()), topic.name());
     }
 
     /** @throws BrokerException UNKNOWN_PARTITION */

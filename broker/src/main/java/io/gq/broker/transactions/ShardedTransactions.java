@@ -13,6 +13,7 @@ import io.gq.controller.topic.TopicConfig;
 import io.gq.coordinator.Participants;
 import io.gq.coordinator.TransactionCoordinator;
 import io.gq.core.BrokerException;
+import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
@@ -22,6 +23,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.service.ClassicGroupService;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService.ProducerIdentity;
@@ -230,9 +232,19 @@ final class ShardedTransactions implements TransactionService {
     @Override
     public CompletableFuture<Boolean> abort(Principal principal, String transactionalId, Consumer<Description> check) {
         return deadline.run(() -> {
+            // Looking for the coordinator would create its topic.
+            if (mode == RunMode.DRY
+                    && images.current().topic(CoordinatorTopic.NAME).isEmpty()) {
+                throw new BrokerException(
+                        ErrorCode.UNKNOWN_TRANSACTIONAL_ID, "Transactional id '" + transactionalId + "' is unknown.");
+            }
             TransactionCoordinator coordinator = coordinator(transactionalId);
             return coordinator.describe(transactionalId).thenCompose(record -> {
-                check.accept(TransactionDescriptions.of(record, images.image()));
+                Description found = TransactionDescriptions.of(record, images.image());
+                check.accept(found);
+                if (found.state() == State.OPEN) {
+                    principal.requireExpected(found.identity());
+                }
                 mode.beforeChange();
                 return coordinator.abort(record);
             });
@@ -250,6 +262,8 @@ final class ShardedTransactions implements TransactionService {
                         "Producer " + producerId + " has no open transaction in " + replica.name() + ".");
             }
             check.accept(open.transactionalId());
+            principal.requireExpected(Identity.Kind.PARTITION_TRANSACTION.of(
+                    Identity.transactionName(replica.name(), producerId), open.firstOffset()));
             mode.beforeChange();
 
             return OrphanedTransactions.resolve(peers, replica, open, true).thenApply(written -> null);

@@ -146,7 +146,23 @@ public final class ApplyCommand extends ClientCommand {
         if (!canConfirm()) {
             throw new UsageException(list + "Nothing was changed. Add --yes to apply them without a terminal.");
         }
+        if (confirmation.asks(terminal)) {
+            destructive.forEach(this::pin);
+        }
         confirmation.require(terminal, list + "They cannot be undone.");
+    }
+
+    private void pin(Change change) {
+        switch (change.kind()) {
+            case TOPIC -> pins().topic(change.name());
+            case QUEUE -> pins().queue(change.name());
+            case ROUTE -> pins().route(change.name());
+            case SCHEDULE -> {
+                String[] names = change.name().split("/", 2);
+                pins().schedule(names[0], names[1]);
+            }
+            case ACL -> {} // it is identified by its content
+        }
     }
 
     private Plan.Outcome apply(Plan plan, SdkAccess cluster) {

@@ -50,7 +50,10 @@ public final class DeleteGroupCommand extends ClientCommand {
             validate(dry -> dry.groups().within(limit).delete(group));
             return planned(change(groups.describe(group)));
         }
-        confirmation.require(terminal, () -> change(groups.describe(group)));
+        confirmation.require(terminal, () -> {
+            pins().group(group);
+            return change(groups.describe(group));
+        });
         groups.delete(group);
         done(Map.of("deleted", group), "deleted group " + group);
         return ExitCodes.OK;

@@ -80,6 +80,9 @@ public final class ResolveHalfMessagesCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         checkUsage();
         HalfMessages messages = client.halfMessages().within(limit);
+        if (confirmation.asks(terminal)) {
+            pins().topic(topic);
+        }
         // All ids are looked up first, so that a mistyped one changes nothing.
         List<HalfMessage> named =
                 ids.stream().distinct().map(id -> find(messages, id)).toList();

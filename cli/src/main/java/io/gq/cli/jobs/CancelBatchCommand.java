@@ -46,6 +46,10 @@ final class CancelBatchCommand extends ClientCommand {
 
     @Override
     protected int run(GqClient client, Duration limit) {
+        if (confirmation.asks(terminal)) {
+            pins().queue(selection.queue);
+            pins().topic(selection.queue);
+        }
         JobQueue jobs = client.jobs(selection.queue).within(limit);
         JobBatch batch = jobs.batch(selection.name);
         BatchStatus before = BatchStatus.read(batch);

@@ -122,6 +122,10 @@ abstract class ChangeJobsCommand extends ClientCommand {
     private int changeMatching(JobSweep sweep) {
         filter.check();
         List<JobState> states = states();
+        if (confirmation.asks(terminal)) {
+            pins().queue(selection.queue);
+            pins().topic(selection.queue);
+        }
         Predicate<JobStatus> matches = this::matches;
         Matches found = new Matches();
         try (ProgressLine progress = new ProgressLine(terminal, !common.json())) {

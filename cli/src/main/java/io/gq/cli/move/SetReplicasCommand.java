@@ -71,6 +71,7 @@ public final class SetReplicasCommand extends MoveCommand {
     @Override
     void confirm(Admin admin) {
         if (replicas > 0 && confirmation.asks(terminal)) {
+            pins().topic(topic);
             int present = present(admin);
             if (replicas < present) {
                 confirmation.require(terminal, () -> describe(present));

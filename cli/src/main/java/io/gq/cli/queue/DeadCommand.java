@@ -199,6 +199,7 @@ public final class DeadCommand extends ClientCommand {
     private void resolve(Letters letters, DeadLetterFilter filter, String name, Duration limit) {
         String verb = action == Action.REDRIVE ? "redriven" : "discarded";
         if (action == Action.DISCARD && !dryRun && confirmation.asks(terminal)) {
+            pins().queue(name);
             long matching = letters.count(filter);
             if (matching > 0) {
                 confirmation.require(

@@ -51,7 +51,10 @@ public final class DeleteQueueCommand extends ClientCommand {
             validate(dry -> dry.queues().within(limit).delete(queue));
             return planned(change(queues));
         }
-        confirmation.require(terminal, () -> change(queues));
+        confirmation.require(terminal, () -> {
+            pins().queue(queue);
+            return change(queues);
+        });
         queues.delete(queue);
         done(Map.of("deleted", queue), "deleted queue " + queue);
         return ExitCodes.OK;

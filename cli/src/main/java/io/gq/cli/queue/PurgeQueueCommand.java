@@ -53,7 +53,10 @@ public final class PurgeQueueCommand extends ClientCommand {
             validate(dry -> dry.queues().within(limit).purge(name));
             return planned(change(queues));
         }
-        confirmation.require(terminal, () -> change(queues));
+        confirmation.require(terminal, () -> {
+            pins().queue(name);
+            return change(queues);
+        });
 
         PurgeCount purged = queues.purgeAndCount(name);
         JsonObject json =

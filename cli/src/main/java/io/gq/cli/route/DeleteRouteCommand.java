@@ -48,7 +48,10 @@ public final class DeleteRouteCommand extends AdminCommand {
             validateAdmin(dry -> dry.routes().delete(name));
             return planned(change(admin));
         }
-        confirmation.require(terminal, () -> change(admin));
+        confirmation.require(terminal, () -> {
+            pins().route(name);
+            return change(admin);
+        });
         admin.routes().delete(name);
         done(Map.of("deleted", name), "deleted route " + name);
         return ExitCodes.OK;

@@ -332,7 +332,14 @@ public final class ScheduleCommand extends ClientCommand {
     private void delete(Schedules schedules) {
         requireOneSelector();
         if (!dryRun.requested()) {
-            confirmation.require(terminal, () -> deletion(schedules));
+            confirmation.require(terminal, () -> {
+                if (name == null) {
+                    pins().topic(topic);
+                } else {
+                    pins().schedule(topic, name);
+                }
+                return deletion(schedules);
+            });
         }
         long deleted = 1;
         if (name != null) {

@@ -1,6 +1,7 @@
 package io.gq.cli.support;
 
 import io.gq.client.GqClient;
+import io.gq.client.admin.Pins;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +19,7 @@ public abstract class ClientCommand implements ClusterCommand, Callable<Integer>
 
     protected CommonOptions common = new CommonOptions();
     private @Nullable BrokerCheck check;
+    private @Nullable Pins pins;
 
     protected ClientCommand(Terminal terminal) {
         this(terminal, TIMEOUT);
@@ -45,6 +47,7 @@ public abstract class ClientCommand implements ClusterCommand, Callable<Integer>
         try (GqClient client = common.connect();
                 LateNotice silence = common.explainSilence(client::unreachable, limit, terminal)) {
             check = new BrokerCheck(client, limit, terminal);
+            pins = client.pins().within(limit);
             return run(client, limit);
         }
     }
@@ -68,6 +71,11 @@ public abstract class ClientCommand implements ClusterCommand, Callable<Integer>
     /** In a dry run, fails as the change would. The change must use the client that it is given. */
     protected void validate(Consumer<GqClient> change) {
         Objects.requireNonNull(check).of(change);
+    }
+
+    /** A command pins an object before it reads what its confirmation shows, so that the change reaches no successor. */
+    protected Pins pins() {
+        return Objects.requireNonNull(pins);
     }
 
     /** Reports a dry run that found no obstacle, and returns its exit code. */

@@ -66,6 +66,9 @@ public final class AddPartitionsCommand extends ClientCommand {
             validate(dry -> dry.admin().within(limit).addPartitions(name, partitions));
             return planned(plan(admin, client.queues().within(limit)));
         }
+        if (confirmation.asks(terminal)) {
+            pins().topic(name);
+        }
         Topics.find(admin, name)
                 .filter(topic -> topic.partitions().size() < partitions)
                 .flatMap(topic -> KeyPlacement.addPartitionsWarning(name, topic.config()))

@@ -67,6 +67,7 @@ public final class AlterTopicCommand extends ClientCommand {
             validate(dry -> dry.admin().within(limit).alterTopic(name, set, unset));
         }
         if (dryRun.requested() || confirmation.asks(terminal)) {
+            pins().topic(name);
             SettingsChange change = SettingsChange.of(admin, name, set, unset);
             if (dryRun.requested()) {
                 change.checkDeadLetters(admin, client.queues().within(limit));

@@ -57,7 +57,10 @@ public final class DeleteTopicCommand extends ClientCommand {
                 validate(dry -> dry.admin().within(limit).deleteTopic(name));
                 return planned(TopicDeletion.of(client, limit, name));
             }
-            confirmation.require(terminal, () -> TopicDeletion.of(client, limit, name));
+            confirmation.require(terminal, () -> {
+                pins().topic(name);
+                return TopicDeletion.of(client, limit, name);
+            });
             admin.deleteTopic(name);
         } catch (GqException e) {
             if (!ifExists || e.code() != ErrorCode.UNKNOWN_TOPIC) {

@@ -75,7 +75,10 @@ public final class AbortTransactionCommand extends ClientCommand {
                 validate(dry -> dry.transactions().within(limit).abort(name));
                 return planned(change(transactions, name));
             }
-            confirmation.require(terminal, () -> change(transactions, name));
+            confirmation.require(terminal, () -> {
+                pins().transaction(name);
+                return change(transactions, name);
+            });
 
             boolean aborted = transactions.abort(id);
             done(
@@ -88,6 +91,9 @@ public final class AbortTransactionCommand extends ClientCommand {
                 validate(dry -> dry.transactions().within(limit).abort(partition.get(), producer));
                 requireOpen(transactions, partition.get(), producerId);
                 return planned(new Change("abort " + transaction));
+            }
+            if (confirmation.asks(terminal)) {
+                pins().transaction(partition.get(), producerId);
             }
             confirmation.require(terminal, "Abort " + transaction + "?");
             transactions.abort(partition.get(), producerId);
@@ -118,7 +124,7 @@ public final class AbortTransactionCommand extends ClientCommand {
                         ErrorCode.INVALID_TRANSACTION_STATE,
                         "The transaction of " + id + " is already being committed.");
             case EMPTY, ABORTING, COMMITTED, ABORTED ->
-                new Change("abort any transaction that " + id + " starts meanwhile; it has none open");
+                new Change("abort nothing, because " + id + " has no open transaction");
         };
     }
 

@@ -7,6 +7,7 @@ import io.gq.client.internal.AnyBroker.CallFailed;
 import io.gq.client.internal.AnyBroker.Reply;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
+import io.gq.client.internal.NamedObject;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AddPartitionsRequest;
@@ -139,9 +140,9 @@ public final class Admin implements AutoCloseable {
                 .setWaitMs(waitMs())
                 .build();
         try {
-            call(AdminGrpc.getDeleteTopicMethod(), request);
+            call(bound(AdminGrpc.getDeleteTopicMethod(), NamedObject.topic(name)), request);
         } catch (CallFailed e) {
-            if (!e.uncertain() || e.reason().code() != ErrorCode.UNKNOWN_TOPIC) {
+            if (!e.deletedEarlier(ErrorCode.UNKNOWN_TOPIC)) {
                 throw e.reason();
             }
         }
@@ -193,8 +194,8 @@ public final class Admin implements AutoCloseable {
                 .putAllSet(set)
                 .addAllUnset(unset)
                 .build();
-        return TopicDescriptions.of(
-                plain(AdminGrpc.getAlterTopicMethod(), request).getTopic());
+        return TopicDescriptions.of(plain(bound(AdminGrpc.getAlterTopicMethod(), NamedObject.topic(name)), request)
+                .getTopic());
     }
 
     /**
@@ -211,7 +212,9 @@ public final class Admin implements AutoCloseable {
         long started = runtime.outside().nanoTime().getAsLong();
         try {
             return TopicDescriptions.of(
-                    call(AdminGrpc.getAddPartitionsMethod(), request).value().getTopic());
+                    call(bound(AdminGrpc.getAddPartitionsMethod(), NamedObject.topic(name)), request)
+                            .value()
+                            .getTopic());
         } catch (CallFailed e) {
             if (e.uncertain() && e.reason().code() == ErrorCode.INVALID_PARTITIONS) {
                 TopicDescription now = awaitLeaders(name, started + timeout.toNanos());
@@ -430,6 +433,10 @@ public final class Admin implements AutoCloseable {
 
     private int waitMs() {
         return (int) Math.min(Integer.MAX_VALUE, timeout.toMillis() / 4 * 3);
+    }
+
+    <Q, R> MethodDescriptor<Q, R> bound(MethodDescriptor<Q, R> method, NamedObject subject) {
+        return runtime.identities().current(method, subject, timeout);
     }
 
     <Q, R> R plain(MethodDescriptor<Q, R> method, Q request) {

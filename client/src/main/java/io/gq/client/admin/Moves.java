@@ -1,6 +1,7 @@
 package io.gq.client.admin;
 
 import io.gq.client.GqException;
+import io.gq.client.internal.NamedObject;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.CancelMovesRequest;
@@ -60,7 +61,8 @@ public final class Moves {
                 .setTopic(topic)
                 .setReplicas(replicas)
                 .build();
-        return changed(admin.plain(MovesGrpc.getSetReplicaCountMethod(), request));
+        return changed(
+                admin.plain(admin.bound(MovesGrpc.getSetReplicaCountMethod(), NamedObject.topic(topic)), request));
     }
 
     /**

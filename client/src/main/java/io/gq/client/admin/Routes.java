@@ -3,6 +3,7 @@ package io.gq.client.admin;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.client.GqException;
 import io.gq.client.internal.AnyBroker.CallFailed;
+import io.gq.client.internal.NamedObject;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.AlterRouteRequest;
 import io.gq.proto.v1.CreateRouteRequest;
@@ -87,10 +88,10 @@ public final class Routes {
     public void delete(String name) {
         try {
             admin.call(
-                    RoutesGrpc.getDeleteMethod(),
+                    admin.bound(RoutesGrpc.getDeleteMethod(), NamedObject.route(name)),
                     DeleteRouteRequest.newBuilder().setName(name).build());
         } catch (CallFailed e) {
-            if (!e.uncertain() || e.reason().code() != ErrorCode.UNKNOWN_ROUTE) {
+            if (!e.deletedEarlier(ErrorCode.UNKNOWN_ROUTE)) {
                 throw e.reason();
             }
         }
@@ -160,7 +161,7 @@ public final class Routes {
 
     private RouteDescription alter(String name, RouteRules rules, boolean validateOnly) {
         return description(admin.plain(
-                RoutesGrpc.getAlterMethod(),
+                admin.bound(RoutesGrpc.getAlterMethod(), NamedObject.route(name)),
                 AlterRouteRequest.newBuilder()
                         .setName(name)
                         .setSpec(spec("", rules))
@@ -170,7 +171,7 @@ public final class Routes {
 
     private RouteDescription setPaused(String name, boolean paused) {
         return description(admin.plain(
-                RoutesGrpc.getSetPausedMethod(),
+                admin.bound(RoutesGrpc.getSetPausedMethod(), NamedObject.route(name)),
                 SetRoutePausedRequest.newBuilder()
                         .setName(name)
                         .setPaused(paused)

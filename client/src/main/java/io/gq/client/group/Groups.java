@@ -228,7 +228,7 @@ public final class Groups {
      */
     public void delete(String group) {
         requireAny(group);
-        var unused = Futures.join(new GroupCalls(runtime, group).delete(timeout), "delete group " + group);
+        new GroupCalls(runtime, group).delete(timeout);
     }
 
     private void requireAny(String group) {

@@ -78,6 +78,11 @@ public final class AnyBroker {
         public boolean uncertain() {
             return uncertain;
         }
+
+        /** Whether an earlier attempt, whose response was lost, explains why the object of a deletion is missing or replaced. */
+        public boolean deletedEarlier(ErrorCode missing) {
+            return uncertain && (reason.code() == missing || reason.code() == ErrorCode.CONFLICT);
+        }
     }
 
     AnyBroker(

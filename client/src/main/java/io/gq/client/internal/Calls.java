@@ -41,7 +41,7 @@ public final class Calls {
             Channel channel, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         CompletableFuture<R> answer = new CompletableFuture<>();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        ClientCall<Q, R> call = channel.newCall(method, options);
+        ClientCall<Q, R> call = Expectation.channel(channel, method).newCall(method, options);
         Futures.whenDone(answer, (value, failure) -> {
             if (answer.isCancelled()) {
                 call.cancel("cancelled by the client", null);

@@ -37,6 +37,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final LoopThread loop;
     private final Connections connections;
     private final MetadataCache metadata;
+    private final Identities identities = new Identities(this);
     private final List<AutoCloseable> children = new ArrayList<>();
 
     /**
@@ -129,6 +130,10 @@ public final class ClientRuntime implements AutoCloseable {
 
     public MetadataCache metadata() {
         return metadata;
+    }
+
+    public Identities identities() {
+        return identities;
     }
 
     public Backoff newBackoff() {

@@ -6,7 +6,6 @@ import io.gq.proto.v1.CommitGroupOffsetsResponse;
 import io.gq.proto.v1.CommittedGroupOffsetsRequest;
 import io.gq.proto.v1.CommittedGroupOffsetsResponse;
 import io.gq.proto.v1.DeleteGroupRequest;
-import io.gq.proto.v1.DeleteGroupResponse;
 import io.gq.proto.v1.DescribeGroupRequest;
 import io.gq.proto.v1.DescribeGroupResponse;
 import io.gq.proto.v1.GroupHeartbeatRequest;
@@ -25,11 +24,13 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class GroupCalls {
 
+    private final ClientRuntime runtime;
     private final CoordinatorCalls coordinator;
     private final String group;
 
     public GroupCalls(ClientRuntime runtime, String group) {
         this.coordinator = new CoordinatorCalls(runtime, "group", group);
+        this.runtime = runtime;
         this.group = group;
     }
 
@@ -61,11 +62,16 @@ public final class GroupCalls {
                 timeout);
     }
 
-    public CompletableFuture<DeleteGroupResponse> delete(Duration timeout) {
-        return coordinator.call(
-                GroupsGrpc.getDeleteMethod(),
-                DeleteGroupRequest.newBuilder().setGroup(group).build(),
-                timeout);
+    /** Blocks. */
+    public void delete(Duration timeout) {
+        var unused = runtime.identities()
+                .atCoordinator(
+                        coordinator,
+                        GroupsGrpc.getDeleteMethod(),
+                        DeleteGroupRequest.newBuilder().setGroup(group).build(),
+                        NamedObject.group(group),
+                        timeout,
+                        runtime.config().requestTimeout());
     }
 
     /** The groups that one broker coordinates. */

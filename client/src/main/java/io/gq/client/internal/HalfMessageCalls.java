@@ -25,11 +25,20 @@ public record HalfMessageCalls(ClientRuntime runtime, Duration timeout) {
     }
 
     public long commit(HalfMessageRef message) {
-        return call(message, HalfMessagesGrpc.getCommitMethod(), message).getOffset();
+        return call(
+                        message,
+                        runtime.identities()
+                                .pinned(HalfMessagesGrpc.getCommitMethod(), NamedObject.topic(message.getTopic())),
+                        message)
+                .getOffset();
     }
 
     public void rollback(HalfMessageRef message) {
-        var unused = call(message, HalfMessagesGrpc.getRollbackMethod(), message);
+        var unused = call(
+                message,
+                runtime.identities()
+                        .pinned(HalfMessagesGrpc.getRollbackMethod(), NamedObject.topic(message.getTopic())),
+                message);
     }
 
     public void postpone(PostponeHalfMessageRequest request) {

@@ -75,11 +75,17 @@ public final class QueueCalls {
     public DeleteQueueResponse delete(DeleteQueueRequest request, Duration timeout) {
         try {
             return anyBroker()
-                    .awaitReply(QueuesGrpc.getDeleteMethod(), request, timeout)
+                    .awaitReply(
+                            runtime.identities()
+                                    .current(
+                                            QueuesGrpc.getDeleteMethod(),
+                                            NamedObject.queue(request.getName()),
+                                            timeout),
+                            request,
+                            timeout)
                     .value();
         } catch (CallFailed e) {
-            if (e.uncertain()
-                    && e.reason().code() == ErrorCode.UNKNOWN_QUEUE) { // deleted by an earlier try of this call
+            if (e.deletedEarlier(ErrorCode.UNKNOWN_QUEUE)) {
                 return DeleteQueueResponse.getDefaultInstance();
             }
             throw e.reason();
@@ -87,7 +93,13 @@ public final class QueueCalls {
     }
 
     public QueueInfo alter(AlterQueueRequest request, Duration timeout) {
-        return anyBroker().await(QueuesGrpc.getAlterMethod(), request, timeout).getQueue();
+        return anyBroker()
+                .await(
+                        runtime.identities()
+                                .current(QueuesGrpc.getAlterMethod(), NamedObject.queue(request.getName()), timeout),
+                        request,
+                        timeout)
+                .getQueue();
     }
 
     public Stream<QueueInfo> all(Duration timeout) {
@@ -200,7 +212,10 @@ public final class QueueCalls {
                         .setToOffset(offset + 1))
                 .build();
         Error error = new LeaderCalls(runtime, topic, timeout)
-                .one(partition, QueuesGrpc.getSettleMethod(), request)
+                .one(
+                        partition,
+                        runtime.identities().pinned(QueuesGrpc.getSettleMethod(), NamedObject.queue(topic)),
+                        request)
                 .getErrors(0);
         if (error.getName().isEmpty()) {
             return true;

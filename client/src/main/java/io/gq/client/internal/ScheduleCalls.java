@@ -16,6 +16,7 @@ import io.gq.proto.v1.PutScheduleResponse;
 import io.gq.proto.v1.ReadNamedSchedulesRequest;
 import io.gq.proto.v1.ReadNamedSchedulesResponse;
 import io.gq.proto.v1.SchedulesGrpc;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 
@@ -48,26 +49,43 @@ public record ScheduleCalls(ClientRuntime runtime, Duration timeout) {
     }
 
     public void delete(DeleteScheduleRequest request) {
-        var unused = leaders(request.getTopic()).slow(NAMES_PARTITION, SchedulesGrpc.getDeleteMethod(), request);
+        var unused = leaders(request.getTopic())
+                .slow(
+                        NAMES_PARTITION,
+                        runtime.identities()
+                                .pinned(
+                                        SchedulesGrpc.getDeleteMethod(),
+                                        NamedObject.topic(request.getTopic()),
+                                        NamedObject.schedule(request.getTopic(), request.getName())),
+                        request);
     }
 
     public void cancel(CancelScheduledRequest request) {
-        var unused = leaders(request.getTopic()).slow(request.getPartition(), SchedulesGrpc.getCancelMethod(), request);
+        var unused = leaders(request.getTopic())
+                .slow(request.getPartition(), pinned(SchedulesGrpc.getCancelMethod(), request.getTopic()), request);
     }
 
     public CancelByKeyResponse cancelByKey(CancelByKeyRequest request) {
-        return leaders(request.getTopic()).slow(request.getPartition(), SchedulesGrpc.getCancelByKeyMethod(), request);
+        return leaders(request.getTopic())
+                .slow(
+                        request.getPartition(),
+                        pinned(SchedulesGrpc.getCancelByKeyMethod(), request.getTopic()),
+                        request);
     }
 
     public void deliverNow(DeliverNowRequest request) {
-        var unused =
-                leaders(request.getTopic()).slow(request.getPartition(), SchedulesGrpc.getDeliverNowMethod(), request);
+        var unused = leaders(request.getTopic())
+                .slow(request.getPartition(), pinned(SchedulesGrpc.getDeliverNowMethod(), request.getTopic()), request);
     }
 
     public int partitions(String topic) {
         return Futures.join(runtime.metadata().topicNow(topic, timeout), "metadata of " + topic)
                 .partitions()
                 .size();
+    }
+
+    private <Q, R> MethodDescriptor<Q, R> pinned(MethodDescriptor<Q, R> method, String topic) {
+        return runtime.identities().pinned(method, NamedObject.topic(topic));
     }
 
     private LeaderCalls leaders(String topic) {

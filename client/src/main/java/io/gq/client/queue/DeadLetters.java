@@ -5,6 +5,7 @@ import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.LeaderCalls;
+import io.gq.client.internal.NamedObject;
 import io.gq.client.internal.Pages;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.DeadLetterFailure;
@@ -125,12 +126,16 @@ public final class DeadLetters {
         if (perSecond < 0) {
             throw new IllegalArgumentException("rate: " + perSecond + " (expected: >= 0)");
         }
-        return resolve(QueuesGrpc.getRedriveMethod(), filter, false, perSecond);
+        return resolve(pinned(QueuesGrpc.getRedriveMethod()), filter, false, perSecond);
     }
 
     /** Removes the matching letters, which cancels their jobs, and reports how many this call removed. */
     public long discard(DeadLetterFilter filter) {
-        return resolve(QueuesGrpc.getDiscardMethod(), filter, false, 0);
+        return resolve(pinned(QueuesGrpc.getDiscardMethod()), filter, false, 0);
+    }
+
+    private <Q, R> MethodDescriptor<Q, R> pinned(MethodDescriptor<Q, R> method) {
+        return runtime.identities().pinned(method, NamedObject.queue(queue.name()));
     }
 
     private long resolve(

@@ -5,6 +5,7 @@ import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.ClusterView;
 import io.gq.client.internal.Futures;
 import io.gq.client.internal.LeaderCalls;
+import io.gq.client.internal.NamedObject;
 import io.gq.client.internal.Pages;
 import io.gq.client.internal.QueueCalls;
 import io.gq.core.ErrorCode;
@@ -13,11 +14,13 @@ import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.CreateQueueRequest;
 import io.gq.proto.v1.DeleteQueueRequest;
 import io.gq.proto.v1.PurgeQueueRequest;
+import io.gq.proto.v1.PurgeQueueResponse;
 import io.gq.proto.v1.QueueDepthResponse;
 import io.gq.proto.v1.QueueInfo;
 import io.gq.proto.v1.QueueWorkersRequest;
 import io.gq.proto.v1.QueueWorkersResponse;
 import io.gq.proto.v1.QueuesGrpc;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -130,13 +133,17 @@ public final class Queues {
 
     /** Like {@link #purge}, but also reports whether the count is exact. */
     public PurgeCount purgeAndCount(String name) {
+        var method = runtime.identities().current(QueuesGrpc.getPurgeMethod(), NamedObject.queue(name), timeout);
         QueueDescription queue = describe(name);
         calls.requireLevel3("Purging a queue", timeout);
         // Completion jobs go first, or purging one partition would start those in the others.
-        return (queue.jobs() ? purge(queue, true) : PurgeCount.NONE).plus(purge(queue, false));
+        return (queue.jobs() ? purge(method, queue, true) : PurgeCount.NONE).plus(purge(method, queue, false));
     }
 
-    private PurgeCount purge(QueueDescription queue, boolean completionsOnly) {
+    private PurgeCount purge(
+            MethodDescriptor<PurgeQueueRequest, PurgeQueueResponse> method,
+            QueueDescription queue,
+            boolean completionsOnly) {
         long purged = 0;
         AtomicBoolean exact = new AtomicBoolean(true);
         for (int partition = 0; partition < queue.partitions(); partition++) {
@@ -146,7 +153,7 @@ public final class Queues {
                     .setCompletionsOnly(completionsOnly)
                     .build();
             purged += leaders(queue)
-                    .resumable(partition, QueuesGrpc.getPurgeMethod(), request, () -> exact.set(false))
+                    .resumable(partition, method, request, () -> exact.set(false))
                     .getPurged();
         }
         return new PurgeCount(purged, exact.get());

@@ -4,13 +4,14 @@ import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.CoordinatorCalls;
 import io.gq.client.internal.Errors;
-import io.gq.client.internal.Futures;
 import io.gq.client.internal.LeaderCalls;
+import io.gq.client.internal.NamedObject;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AbortPartitionTransactionRequest;
 import io.gq.proto.v1.AbortTransactionRequest;
+import io.gq.proto.v1.AbortTransactionResponse;
 import io.gq.proto.v1.ListPartitionTransactionsRequest;
 import io.gq.proto.v1.ListTransactionsRequest;
 import io.gq.proto.v1.TopicRef;
@@ -107,21 +108,28 @@ public final class Transactions {
     }
 
     /**
-     * Aborts the open transaction of an id. Its producer's commit fails with TRANSACTION_ABORTED.
+     * Aborts the open transaction of an id. Its producer's commit fails with TRANSACTION_ABORTED. A retry within this call never
+     * aborts the next transaction.
      *
-     * @return false if no transaction was open
-     * @throws GqException UNKNOWN_TRANSACTIONAL_ID
+     * @return false if no transaction was open, or if a response was lost and the transaction has ended since
+     * @throws GqException UNKNOWN_TRANSACTIONAL_ID, or CONFLICT if another than the {@linkplain io.gq.client.GqClient#pins() pinned} one is open
      */
     public boolean abort(String transactionalId) {
         AbortTransactionRequest request = AbortTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
                 .build();
-        // One attempt may use the entire timeout: a repeated call could abort the producer's next transaction.
-        return Futures.join(
-                        new CoordinatorCalls(runtime, "transactional id", transactionalId)
-                                .call(TransactionsGrpc.getAbortMethod(), request, timeout, timeout),
-                        "abort transaction " + transactionalId)
-                .getAborted();
+        // One attempt may use the entire timeout, because a repeated one cannot tell whether the first aborted
+        // anything.
+        return runtime.identities()
+                .atCoordinator(
+                        new CoordinatorCalls(runtime, "transactional id", transactionalId),
+                        TransactionsGrpc.getAbortMethod(),
+                        request,
+                        NamedObject.transaction(transactionalId),
+                        timeout,
+                        timeout)
+                .map(AbortTransactionResponse::getAborted)
+                .orElse(false);
     }
 
     /**
@@ -137,7 +145,13 @@ public final class Transactions {
                 .setProducerId(producerId)
                 .build();
         var unused = new LeaderCalls(runtime, partition.topic(), timeout)
-                .slow(partition.partition(), TransactionsGrpc.getAbortInPartitionMethod(), request);
+                .slow(
+                        partition.partition(),
+                        runtime.identities()
+                                .pinned(
+                                        TransactionsGrpc.getAbortInPartitionMethod(),
+                                        NamedObject.transaction(partition, producerId)),
+                        request);
     }
 
     private static TopicRef topic(TopicPartition partition) {

@@ -1,5 +1,6 @@
 package io.gq.client.fake;
 
+import io.gq.client.internal.LoadCalls;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.CreateQueueRequest;
@@ -23,6 +24,7 @@ import io.gq.proto.v1.TopicRef;
 import io.gq.proto.v1.WorkRequest;
 import io.gq.proto.v1.WorkResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.UUID;
 
 /** Queues with one partition, whose records come from {@link FakeLeases}. */
 final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
@@ -41,6 +43,7 @@ final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
         admin.answer(out, () -> {
             QueueInfo queue = QueueInfo.newBuilder()
                     .setName(q.getName())
+                    .setQueueId(LoadCalls.bytes(UUID.randomUUID()))
                     .setTopic(TopicRef.newBuilder().setName(q.getTopic()))
                     .setPartitions(1)
                     .setLeaseMs(q.getLeaseMs())

@@ -2,6 +2,7 @@ package io.gq.controller.image;
 
 import io.gq.core.QueueId;
 import io.gq.core.queue.QueuePolicy;
+import io.gq.core.service.Identity;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -52,6 +53,10 @@ public record QueueImage(
         long wanted =
                 startOffsets.getOrDefault(partition, fromStart || partition >= firstPartitions ? logStart : logEnd);
         return Math.max(logStart, Math.min(logEnd, wanted));
+    }
+
+    public Identity identity() {
+        return Identity.Kind.QUEUE.of(name, id);
     }
 
     public QueueImage withPolicy(QueuePolicy changed) {

@@ -1,6 +1,7 @@
 package io.gq.controller.image;
 
 import io.gq.core.TopicId;
+import io.gq.core.service.Identity;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -78,5 +79,9 @@ public record TopicImage(
     /** The number of replicas that added partitions get: that of partition 0 once its move, if any, has finished. */
     public int replicationFactor() {
         return partitions.get(0).target().size();
+    }
+
+    public Identity identity() {
+        return Identity.Kind.TOPIC.of(name, id);
     }
 }

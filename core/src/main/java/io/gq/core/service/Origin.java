@@ -6,18 +6,20 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a caller connects from.
+ * Where a call comes from, and the conditions that it carries.
  *
  * @param address the client's IP address, in the form of {@link #canonicalAddress}; empty if unknown
  * @param encrypted whether the connection uses TLS
  * @param dryRun whether the call only checks a change, which the audit log notes
+ * @param expected the objects that the call is meant for, if its sender has looked them up
  */
-public record Origin(String listener, String address, boolean encrypted, boolean dryRun) {
+public record Origin(String listener, String address, boolean encrypted, boolean dryRun, List<Identity> expected) {
 
     public static final Origin UNKNOWN = new Origin("", "", false);
 
@@ -25,12 +27,20 @@ public record Origin(String listener, String address, boolean encrypted, boolean
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]+");
 
+    public Origin {
+        expected = List.copyOf(expected);
+    }
+
+    public Origin(String listener, String address, boolean encrypted, boolean dryRun) {
+        this(listener, address, encrypted, dryRun, List.of());
+    }
+
     public Origin(String listener, String address, boolean encrypted) {
         this(listener, address, encrypted, false);
     }
 
     public Origin forDryRun() {
-        return new Origin(listener, address, encrypted, true);
+        return new Origin(listener, address, encrypted, true, expected);
     }
 
     public static Origin of(String listener, @Nullable SocketAddress remote, boolean encrypted) {

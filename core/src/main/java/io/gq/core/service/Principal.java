@@ -1,5 +1,6 @@
 package io.gq.core.service;
 
+import io.gq.core.BrokerException;
 import java.util.List;
 
 /**
@@ -44,6 +45,31 @@ public record Principal(
     /** The same caller in a call that only checks a change, which the audit log notes. */
     public Principal inDryRun() {
         return at(origin.forDryRun());
+    }
+
+    /** The same caller in a call that is meant only for these objects. */
+    public Principal expecting(List<Identity> identities) {
+        return identities.isEmpty()
+                ? this
+                : at(new Origin(origin.listener(), origin.address(), origin.encrypted(), origin.dryRun(), identities));
+    }
+
+    /** Lets a service skip a lookup that only {@link #requireExpected} would need. */
+    public boolean expects(Identity.Kind kind) {
+        return origin.expected().stream().anyMatch(identity -> identity.kind() == kind);
+    }
+
+    /**
+     * A service calls this with the object that it found for a name, and then acts on that object without resolving the name again.
+     *
+     * @throws BrokerException CONFLICT if the call is meant for another object with that name
+     */
+    public void requireExpected(Identity found) {
+        for (Identity expected : origin.expected()) {
+            if (expected.contradicts(found)) {
+                throw found.replaced();
+            }
+        }
     }
 
     public boolean isAnonymous() {

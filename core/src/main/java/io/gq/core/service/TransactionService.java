@@ -97,6 +97,11 @@ public interface TransactionService {
             partitions = List.copyOf(partitions);
             groups = List.copyOf(groups);
         }
+
+        public Identity identity() {
+            return Identity.ofTransaction(
+                    producer.transactionalId(), producer.producerId(), producer.epoch(), startTimeMs);
+        }
     }
 
     /**
@@ -206,7 +211,7 @@ public interface TransactionService {
     /**
      * Aborts the open transaction for an operator, and completes when the abort is complete.
      *
-     * @return false if no transaction was open
+     * @return false if no transaction was open; CONFLICT if the principal expects another than the open one
      */
     default CompletableFuture<Boolean> abort(Principal principal, String transactionalId) {
         return abort(principal, transactionalId, transaction -> {});
