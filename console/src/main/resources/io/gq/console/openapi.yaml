@@ -279,6 +279,8 @@ paths:
       operationId: alterTopic
       tags: [Topics]
       summary: Change settings or add partitions
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       description: >-
         Adding partitions moves keys and cannot be undone. Check the topic's add_partitions_warning first; the response repeats it.
       requestBody:
@@ -292,6 +294,8 @@ paths:
       operationId: deleteTopic
       tags: [Topics]
       summary: Delete a topic with its records and queues
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -622,6 +626,8 @@ paths:
       operationId: abortTransaction
       tags: [Transactions]
       summary: Abort the open transaction of a transactional id
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "200":
           description: OK
@@ -673,6 +679,8 @@ paths:
       operationId: alterRoute
       tags: [Routes]
       summary: Replace a route's rules for the records that are appended from now on, or try them
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/RouteDraft"}}}
@@ -685,6 +693,8 @@ paths:
       operationId: pauseRoute
       tags: [Routes]
       summary: Pause or resume a content route
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/RouteChange"}}}
@@ -697,6 +707,8 @@ paths:
       operationId: deleteRoute
       tags: [Routes]
       summary: Delete a content route and keep its topics
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -749,6 +761,8 @@ paths:
       operationId: alterQueue
       tags: [Queues]
       summary: Change, pause or resume a queue
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/QueueSettings"}}}
       responses:
@@ -760,6 +774,8 @@ paths:
       operationId: deleteQueue
       tags: [Queues]
       summary: Delete a queue and keep its topic
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1251,6 +1267,8 @@ paths:
       operationId: deleteSchedule
       tags: [Schedules]
       summary: Delete a named schedule
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1389,6 +1407,8 @@ paths:
       operationId: setReplicaCount
       tags: [Scaling]
       summary: Change a topic's replica count in the background
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/ReplicaCount"}}}
       responses:
@@ -1860,6 +1880,13 @@ components:
     after: {name: after, in: query, schema: {type: string}, description: The next field of the previous page.}
     q: {name: q, in: query, schema: {type: string}, description: "Text to search for, ignoring case."}
     key: {name: key, in: query, schema: {type: string}, description: Required if several jobs have the id.}
+    expected_id:
+      name: expected_id
+      in: query
+      schema: {type: string}
+      description: >-
+        Returns 409 and changes nothing if the name now stands for another object. Send the id of a topic, queue or route, the offset of a
+        schedule, or the current_id of a transaction.
   responses:
     Problem:
       description: An error
@@ -2346,9 +2373,10 @@ components:
         unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
     Route:
       type: object
-      required: [name, source, rules, all_matches, dead_letter_topic, state, lag, partitions, unavailable_partitions]
+      required: [name, id, source, rules, all_matches, dead_letter_topic, state, lag, partitions, unavailable_partitions]
       properties:
         name: {type: string}
+        id: {type: string}
         source: {type: string}
         rules:
           type: array
@@ -2386,6 +2414,7 @@ components:
       required: [id, state, started_ms, timeout_ms, partitions, groups]
       properties:
         id: {type: string, description: The transactional id.}
+        current_id: {type: string, description: Tells this transaction from the next one with the same transactional id.}
         state: {type: string, enum: [open, committing, aborting]}
         started_ms: {type: integer, format: int64}
         timeout_ms: {type: integer, format: int64}

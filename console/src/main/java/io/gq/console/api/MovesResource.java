@@ -6,6 +6,7 @@ import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.Identity;
 import io.gq.core.service.MoveService;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,7 @@ record MovesResource(Cluster cluster) {
         routes.get("/moves", this::list, "limit", "after", "q");
         routes.change("PUT", "/topics/{topic}/partitions/{partition}/replicas", this::assign);
         routes.change("DELETE", "/topics/{topic}/partitions/{partition}/move", this::cancel);
-        routes.change("PUT", "/topics/{topic}/replicas", this::resize);
+        routes.change("PUT", "/topics/{topic}/replicas", this::resize, Request.EXPECTED_ID);
     }
 
     private MoveService moves() {
@@ -92,7 +93,11 @@ record MovesResource(Cluster cluster) {
 
     private CompletableFuture<?> resize(Request request) {
         int count = Inputs.required("count", request.body(Count.class).count());
-        return moves().setReplicaCount(request.principal(), request.path("topic"), count, Cluster.COMMIT_TIMEOUT)
+        return moves().setReplicaCount(
+                        request.expecting(Identity.Kind.TOPIC, request.path("topic")),
+                        request.path("topic"),
+                        count,
+                        Cluster.COMMIT_TIMEOUT)
                 .thenApply(MovesResource::page);
     }
 

@@ -11,6 +11,7 @@ import io.gq.console.http.Routes;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService.Queue;
 import java.util.HashMap;
@@ -100,11 +101,14 @@ final class QueuesResource {
         routes.get("/queues", this::list, "limit", "after", "q", "sort", "jobs");
         routes.get("/queues/{queue}", this::get);
         routes.change("PUT", "/queues/{queue}", this::create);
-        routes.change("PATCH", "/queues/{queue}", this::alter);
+        routes.change("PATCH", "/queues/{queue}", this::alter, Request.EXPECTED_ID);
         routes.change(
                 "DELETE",
                 "/queues/{queue}",
-                request -> cluster.local().queues().delete(request.principal(), request.path("queue")));
+                request -> cluster.local()
+                        .queues()
+                        .delete(request.expecting(Identity.Kind.QUEUE, request.path("queue")), request.path("queue")),
+                Request.EXPECTED_ID);
     }
 
     private CompletableFuture<?> list(Request request) {
@@ -153,8 +157,12 @@ final class QueuesResource {
 
     private CompletableFuture<?> alter(Request request) {
         QueueSettings change = request.body(QueueSettings.class);
-        return cluster.onWorker(
-                        cluster.local().queues().alter(request.principal(), request.path("queue"), change::applyTo))
+        return cluster.onWorker(cluster.local()
+                        .queues()
+                        .alter(
+                                request.expecting(Identity.Kind.QUEUE, request.path("queue")),
+                                request.path("queue"),
+                                change::applyTo))
                 .thenCompose(altered -> get(request));
     }
 

@@ -10,6 +10,7 @@ import io.gq.console.http.Routes;
 import io.gq.core.route.Route;
 import io.gq.core.route.RouteDefinition;
 import io.gq.core.route.RouteProgress;
+import io.gq.core.service.Identity;
 import io.gq.core.service.RouteService;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,7 @@ record RoutesResource(Cluster cluster) {
 
     private record View(
             String name,
+            String id,
             String source,
             List<Rule> rules,
             boolean allMatches,
@@ -57,6 +59,7 @@ record RoutesResource(Cluster cluster) {
             RouteDefinition definition = status.route().definition();
             return new View(
                     status.route().name(),
+                    status.route().id().toString(),
                     status.route().source(),
                     definition.rules().stream()
                             .map(rule -> new Rule(rule.condition(), rule.target()))
@@ -108,10 +111,14 @@ record RoutesResource(Cluster cluster) {
         routes.get("/routes", this::list, "limit", "after", "q", "sort");
         routes.change("POST", "/routes", this::create);
         routes.get("/routes/{route}", this::describe);
-        routes.change("PUT", "/routes/{route}", this::alter);
-        routes.change("PATCH", "/routes/{route}", this::change);
+        routes.change("PUT", "/routes/{route}", this::alter, Request.EXPECTED_ID);
+        routes.change("PATCH", "/routes/{route}", this::change, Request.EXPECTED_ID);
         routes.change(
-                "DELETE", "/routes/{route}", request -> service().delete(request.principal(), request.path("route")));
+                "DELETE",
+                "/routes/{route}",
+                request -> service()
+                        .delete(request.expecting(Identity.Kind.ROUTE, request.path("route")), request.path("route")),
+                Request.EXPECTED_ID);
     }
 
     private RouteService service() {
@@ -147,7 +154,12 @@ record RoutesResource(Cluster cluster) {
         return outcome(
                 request,
                 draft,
-                service().alter(request.principal(), request.path("route"), draft.definition(), draft.dryRun()));
+                service()
+                        .alter(
+                                request.expecting(Identity.Kind.ROUTE, request.path("route")),
+                                request.path("route"),
+                                draft.definition(),
+                                draft.dryRun()));
     }
 
     private CompletableFuture<Outcome> outcome(Request request, Draft draft, CompletableFuture<Route> change) {
@@ -169,7 +181,7 @@ record RoutesResource(Cluster cluster) {
     private CompletableFuture<?> change(Request request) {
         boolean paused = Inputs.required("paused", request.body(Change.class).paused());
         return service()
-                .setPaused(request.principal(), request.path("route"), paused)
+                .setPaused(request.expecting(Identity.Kind.ROUTE, request.path("route")), request.path("route"), paused)
                 .thenCompose(route -> describe(request));
     }
 }

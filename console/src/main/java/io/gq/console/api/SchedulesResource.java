@@ -14,6 +14,7 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.Murmur2;
 import io.gq.core.record.Repeat;
+import io.gq.core.service.Identity;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicSpec;
@@ -87,11 +88,14 @@ final class SchedulesResource {
                 "DELETE",
                 "/topics/{topic}/schedules/{schedule}",
                 request -> cluster.atLeader(
-                        request.principal(),
+                        request.expecting(
+                                Identity.Kind.SCHEDULE,
+                                Identity.scheduleName(request.path("topic"), request.path("schedule"))),
                         request.path("topic"),
                         ScheduleService.NAMES_PARTITION,
                         delete,
-                        new Named(request.path("topic"), request.path("schedule"))));
+                        new Named(request.path("topic"), request.path("schedule"))),
+                Request.EXPECTED_ID);
         routes.change(
                 "DELETE",
                 "/topics/{topic}/partitions/{partition}/delayed/{offset}",

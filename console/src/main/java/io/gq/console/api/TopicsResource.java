@@ -15,6 +15,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.KeyPlacement;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.ClusterService;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TieringSettings;
@@ -72,11 +73,15 @@ record TopicsResource(Cluster cluster, Logs logs) {
                 "/topics/{topic}",
                 request -> details(request.principal(), cluster.topic(request.principal(), request.path("topic"))));
         routes.change("PUT", "/topics/{topic}", this::create);
-        routes.change("PATCH", "/topics/{topic}", this::alter);
+        routes.change("PATCH", "/topics/{topic}", this::alter, Request.EXPECTED_ID);
         routes.change(
                 "DELETE",
                 "/topics/{topic}",
-                request -> topics().delete(request.principal(), request.path("topic"), Cluster.RESPONSE_TIMEOUT));
+                request -> topics().delete(
+                                request.expecting(Identity.Kind.TOPIC, request.path("topic")),
+                                request.path("topic"),
+                                Cluster.RESPONSE_TIMEOUT),
+                Request.EXPECTED_ID);
     }
 
     private TopicService topics() {
@@ -231,7 +236,7 @@ record TopicsResource(Cluster cluster, Logs logs) {
     }
 
     private CompletableFuture<?> alter(Request request) {
-        Principal principal = request.principal();
+        Principal principal = request.expecting(Identity.Kind.TOPIC, request.path("topic"));
         Change change = request.body(Change.class);
         TopicDescription topic = cluster.topic(principal, request.path("topic"));
         Map<String, String> set = requireNonNullElse(change.set(), Map.of());

@@ -7,18 +7,27 @@ import io.gq.console.cluster.Call;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
+import io.gq.core.service.Identity;
 import io.gq.core.service.TransactionService;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the transactions in progress, and aborts them. */
 final class TransactionsResource {
 
     record Partition(String topic, int partition) {}
 
+    /** @param currentId identifies this transaction among those of its id; null from a broker before 0.5.0 */
     record Transaction(
-            String id, String state, long startedMs, long timeoutMs, List<Partition> partitions, List<String> groups) {}
+            String id,
+            @Nullable String currentId,
+            String state,
+            long startedMs,
+            long timeoutMs,
+            List<Partition> partitions,
+            List<String> groups) {}
 
     private record Aborted(boolean aborted) {}
 
@@ -51,17 +60,20 @@ final class TransactionsResource {
                 "after",
                 "q",
                 "sort");
-        routes.change("POST", "/transactions/{transaction}/abort", this::abort);
+        routes.change("POST", "/transactions/{transaction}/abort", this::abort, Request.EXPECTED_ID);
     }
 
     private CompletableFuture<?> abort(Request request) {
         String id = request.path("transaction");
-        return coordinators.call(request.principal(), id, abort, id).thenApply(Aborted::new);
+        return coordinators
+                .call(request.expecting(Identity.Kind.TRANSACTION, id), id, abort, id)
+                .thenApply(Aborted::new);
     }
 
     private static Transaction view(TransactionService.Description transaction) {
         return new Transaction(
                 transaction.producer().transactionalId(),
+                transaction.identity().id(),
                 transaction.state().name().toLowerCase(Locale.ROOT),
                 transaction.startTimeMs(),
                 transaction.timeout().toMillis(),

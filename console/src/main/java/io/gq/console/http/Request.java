@@ -3,6 +3,7 @@ package io.gq.console.http;
 import static java.util.Objects.requireNonNullElse;
 
 import io.gq.core.NodeId;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import java.net.URI;
 import java.util.List;
@@ -16,6 +17,9 @@ public interface Request {
     int LIMIT_DEFAULT = 50;
     int LIMIT_MAX = 500;
     int WAIT_MS_MAX = 60_000;
+
+    /** The query parameter with the id of the object that a change is meant for. */
+    String EXPECTED_ID = "expected_id";
 
     Principal principal();
 
@@ -77,6 +81,12 @@ public interface Request {
     default String choice(String name, String... allowed) {
         String text = query(name);
         return text == null ? "" : Inputs.oneOf(name, text, List.of(allowed));
+    }
+
+    /** Returns the principal for a change that reaches the named object only if it has the {@link #EXPECTED_ID}. */
+    default Principal expecting(Identity.Kind kind, String name) {
+        String id = query(EXPECTED_ID);
+        return id == null ? principal() : principal().expecting(List.of(kind.of(name, id)));
     }
 
     default int limit() {

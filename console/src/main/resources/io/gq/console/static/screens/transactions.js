@@ -10,15 +10,15 @@ import { card, Heading, toolbar } from '../ui/layout.js';
 import { empty } from '../ui/states.js';
 import { pagedTable } from '../ui/table.js';
 
-/** @param {string} transaction */
-const abortTransaction = (transaction) =>
+/** @param {Api['Transaction']} shown */
+const abortTransaction = ({ id: transaction, current_id: expected_id }) =>
   openAction({
     title: `Abort transaction ${transaction}`,
-    about: 'Discards the records and offsets of the transaction that is open now. The commit of its producer fails.',
+    about: 'Discards the records and offsets of this transaction. The commit of its producer fails.',
     destructive: true,
     command: () => cli('gq-admin abort-transaction', [transaction]),
     async run() {
-      const { aborted } = await api('post', '/transactions/{transaction}/abort', { transaction });
+      const { aborted } = await api('post', '/transactions/{transaction}/abort', { transaction, expected_id });
       return aborted ? `Aborted the transaction of ${transaction}.` : `${transaction} has no open transaction.`;
     },
   });
@@ -45,7 +45,7 @@ const COLUMNS = [
   ['Groups', ({ groups }) => links('groups', groups), 'name'],
   [
     'Actions',
-    ({ id, state }) => state === 'open' && actionButton('Abort', () => abortTransaction(id), { kind: 'danger' }),
+    (shown) => shown.state === 'open' && actionButton('Abort', () => abortTransaction(shown), { kind: 'danger' }),
     'actions',
   ],
 ];

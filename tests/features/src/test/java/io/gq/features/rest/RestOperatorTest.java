@@ -49,6 +49,32 @@ class RestOperatorTest {
     }
 
     @Test
+    void shouldChangeOnlyTheObjectWithTheExpectedId(ClusterFixture cluster) {
+        Api api = new Api(cluster.node(1));
+        api.send(201, "PUT", "/topics/meant", "{'partitions':1}");
+        api.send(201, "PUT", "/topics/meant-copy", "{'partitions':1}");
+        api.send(201, "PUT", "/queues/meant", "{'topic':'meant'}");
+        api.post(201, "/routes", "{'name':'meant','source':'meant','default_target':'meant-copy'}");
+        api.send(200, "PUT", "/topics/meant/schedules/meant", "{'every_ms':86400000,'record':{'value':'v'}}");
+        String other = "?expected_id=7d3c2a10-5b1e-4c6f-9a42-0e8f6b1d2c34";
+
+        api.send(409, "PATCH", "/topics/meant" + other, "{'set':{'retention_ms':'1h'}}");
+        api.send(409, "PATCH", "/topics/meant" + other, "{'partitions':2}");
+        api.send(409, "PUT", "/topics/meant/replicas" + other, "{'count':1}");
+        api.send(409, "PATCH", "/queues/meant" + other, "{'paused':true}");
+        api.send(409, "PATCH", "/routes/meant" + other, "{'paused':true}");
+        api.send(409, "PUT", "/routes/meant" + other, "{'default_target':'meant-copy'}");
+        for (String path :
+                List.of("/topics/meant/schedules/meant", "/routes/meant", "/queues/meant", "/topics/meant")) {
+            String id = api.get(path)
+                    .required(path.contains("schedules") ? "offset" : "id")
+                    .asText();
+            api.send(409, "DELETE", path + other, "");
+            api.send(204, "DELETE", path + "?expected_id=" + id, "");
+        }
+    }
+
+    @Test
     void shouldDeleteRecordsOnlyAsPlannedAndNeverThoseThatAQueueNeeds(ClusterFixture cluster) {
         Api api = new Api(cluster.node(1));
         api.send(201, "PUT", "/topics/cut", "{'partitions':1}");

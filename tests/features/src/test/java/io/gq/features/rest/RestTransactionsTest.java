@@ -12,6 +12,7 @@ import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,34 @@ class RestTransactionsTest {
             JsonNode rest = api.get("/topics/ledger/records?order=oldest&after=" + tail);
             assertThat(rest.get("items").findValuesAsText("data")).containsExactly("inside", "after");
             assertThat(rest.get("waiting")).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldAbortOnlyTheTransactionThatWasListed(ClusterFixture cluster) {
+        new Topics(cluster).create("billed", 1, 3);
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                TransactionalProducer producer = client.producer().buildTransactional("biller")) {
+            for (BrokerProcess broker : cluster.brokers()) {
+                Api api = new Api(broker);
+                List<String> aborts = new ArrayList<>();
+                for (int transaction = 0; transaction < 2; transaction++) {
+                    if (transaction > 0) {
+                        producer.commit();
+                    }
+                    producer.begin();
+                    producer.send(ProducerRecord.ofText("billed", "order")).join();
+                    aborts.add("/transactions/biller/abort?expected_id="
+                            + api.get("/transactions?q=biller")
+                                    .requiredAt("/items/0/current_id")
+                                    .asText());
+                }
+
+                api.post(409, aborts.get(0), "");
+                assertThat(api.post(200, aborts.get(1), "").get("aborted").asBoolean())
+                        .isTrue();
+                producer.abort();
+            }
         }
     }
 

@@ -45,14 +45,19 @@ export const cancelMove = ({ topic, partition, origin }) =>
   });
 
 /** @param {Api['Topic']} topic */
-export const setReplicaCount = ({ name, replicas }) =>
+export const setReplicaCount = ({ name, id, replicas }) =>
   openAction({
     title: `Set replicas of ${name}`,
     about: 'With fewer than three replicas, a partition is unavailable while one of its brokers is down.',
     fields: { total: { label: 'Replicas', type: 'number', value: String(replicas), required: true } },
     command: ({ total }) => cli('gq-admin set-replicas', [name, total]),
     async run({ total }) {
-      const { items } = await api('put', '/topics/{topic}/replicas', { topic: name }, { count: Number(total) });
+      const { items } = await api(
+        'put',
+        '/topics/{topic}/replicas',
+        { topic: name, expected_id: id },
+        { count: Number(total) },
+      );
       navigate(['moves']);
       return `Started ${plural(items.length, 'move')}.`;
     },

@@ -96,7 +96,7 @@ export const createQueue = (initialKind) =>
   });
 
 /** @param {Api['Queue']} queue */
-export function pauseButton({ name, settings: { paused } }) {
+export function pauseButton({ name, id, settings: { paused } }) {
   const verb = paused ? 'Resume' : 'Pause';
   const open = () =>
     openAction({
@@ -106,15 +106,15 @@ export function pauseButton({ name, settings: { paused } }) {
         : 'Suspends delivery. Producers continue, and workers finish the records that they hold.',
       command: () => cli(`gq-admin ${verb.toLowerCase()}-queue`, [name]),
       async run() {
-        await api('patch', '/queues/{queue}', { queue: name }, { paused: !paused });
+        await api('patch', '/queues/{queue}', { queue: name, expected_id: id }, { paused: !paused });
         return `${verb}d queue ${name}.`;
       },
     });
   return actionButton(verb, open, { icon: paused ? 'play' : 'pause' });
 }
 
-/** @param {string} queue */
-export const deleteQueue = (queue) =>
+/** @param {Api['Queue']} queue */
+export const deleteQueue = ({ name: queue, id }) =>
   openAction({
     title: `Delete queue ${queue}`,
     about:
@@ -123,7 +123,7 @@ export const deleteQueue = (queue) =>
     confirm: queue,
     command: () => cli('gq-admin delete-queue', [queue]),
     async run() {
-      await api('delete', '/queues/{queue}', { queue });
+      await api('delete', '/queues/{queue}', { queue, expected_id: id });
       navigate(['queues']);
       return `Deleted queue ${queue}.`;
     },

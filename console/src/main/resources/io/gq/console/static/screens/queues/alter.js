@@ -13,7 +13,7 @@ function parseBackoff(text) {
 }
 
 /** @param {Api['Queue']} queue */
-export function alterQueue({ name, settings: now }) {
+export function alterQueue({ name, id, settings: now }) {
   const backoff = now.retry_ms?.length ? now.retry_ms : [now.retry_first_ms];
   /** @type {[option: string, label: string, value: string | number | undefined, parse: (text: string) => Api['QueueSettings']][]} */
   const settings = [
@@ -57,7 +57,7 @@ export function alterQueue({ name, settings: now }) {
       ),
     async run(values) {
       const changes = edited(values).map(([option, , , parse]) => parse(values[option] ?? ''));
-      await api('patch', '/queues/{queue}', { queue: name }, Object.assign({}, ...changes));
+      await api('patch', '/queues/{queue}', { queue: name, expected_id: id }, Object.assign({}, ...changes));
       return `Changed queue ${name}.`;
     },
   });

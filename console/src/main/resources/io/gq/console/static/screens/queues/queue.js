@@ -65,7 +65,7 @@ function queueSettings(queue) {
   });
   return panel('Settings', content, [
     actionButton('Edit settings', () => alterQueue(queue)),
-    actionButton('Delete queue', () => deleteQueue(queue.name), { kind: 'danger' }),
+    actionButton('Delete queue', () => deleteQueue(queue), { kind: 'danger' }),
   ]);
 }
 

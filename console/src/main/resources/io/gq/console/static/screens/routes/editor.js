@@ -114,7 +114,7 @@ export const alterRoute = (route) =>
       api('put', '/routes/{route}', { route: route.name }, { ...draft(values, route), ...dryRun(values) }),
     review: dryRunView,
     async run(values) {
-      await api('put', '/routes/{route}', { route: route.name }, draft(values, route));
+      await api('put', '/routes/{route}', { route: route.name, expected_id: route.id }, draft(values, route));
       return `Changed route ${route.name}.`;
     },
   });

@@ -28,7 +28,7 @@ export function routeScreen(name) {
       actions: data && [
         actionButton('Edit rules', () => alterRoute(data)),
         pauseButton(data),
-        actionButton('Delete route', () => deleteRoute(name), { kind: 'danger' }),
+        actionButton('Delete route', () => deleteRoute(data), { kind: 'danger' }),
       ],
     }),
     loaded(resource, (item) => [

@@ -138,7 +138,12 @@ export function deleteSchedule(topic, item) {
     confirm: name,
     command: () => cli('gq schedule delete', name ? [topic] : [topic, scheduleId(item)], { name }),
     async run() {
-      if (name) await api('delete', '/topics/{topic}/schedules/{schedule}', { topic, schedule: name });
+      if (name)
+        await api('delete', '/topics/{topic}/schedules/{schedule}', {
+          topic,
+          schedule: name,
+          expected_id: String(offset),
+        });
       else await api('delete', '/topics/{topic}/partitions/{partition}/delayed/{offset}', { topic, partition, offset });
       return `Deleted ${subject}.`;
     },

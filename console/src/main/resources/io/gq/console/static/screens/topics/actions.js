@@ -53,8 +53,8 @@ export const createTopic = () =>
     },
   });
 
-/** @param {string} topic @param {string} setting @param {string} current */
-export const alterTopic = (topic, setting, current) =>
+/** @param {Api['Topic']} topic @param {string} setting @param {string} current */
+export const alterTopic = ({ name: topic, id }, setting, current) =>
   openAction({
     title: `Change ${setting}`,
     about: `Applies to ${topic} immediately.${setting.startsWith('retention') ? ' A lower retention permanently deletes older records.' : ''}`,
@@ -68,13 +68,18 @@ export const alterTopic = (topic, setting, current) =>
     command: ({ value }) =>
       cli('gq-admin alter-topic', [topic], value ? { config: `${setting}=${value}` } : { unset: setting }),
     async run({ value }) {
-      await api('patch', '/topics/{topic}', { topic }, value ? { set: { [setting]: value } } : { unset: [setting] });
+      await api(
+        'patch',
+        '/topics/{topic}',
+        { topic, expected_id: id },
+        value ? { set: { [setting]: value } } : { unset: [setting] },
+      );
       return `Changed ${setting} of ${topic}.`;
     },
   });
 
 /** @param {Api['Topic']} topic */
-export const addPartitions = ({ name, partitions: current, add_partitions_warning: warning }) =>
+export const addPartitions = ({ name, id, partitions: current, add_partitions_warning: warning }) =>
   openAction({
     title: `Add partitions to ${name}`,
     about: `${warning ?? 'Existing keys may map to different partitions afterwards.'} Partitions cannot be removed.`,
@@ -82,7 +87,7 @@ export const addPartitions = ({ name, partitions: current, add_partitions_warnin
     fields: { partitions: { label: 'New total', type: 'number', value: String(current + 1), required: true } },
     command: (values) => cli('gq-admin add-partitions', [name], values),
     async run({ partitions }) {
-      await api('patch', '/topics/{topic}', { topic: name }, { partitions: Number(partitions) });
+      await api('patch', '/topics/{topic}', { topic: name, expected_id: id }, { partitions: Number(partitions) });
       return `Topic ${name} has ${partitions} partitions.`;
     },
   });

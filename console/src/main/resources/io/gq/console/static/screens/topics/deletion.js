@@ -133,7 +133,7 @@ export const deleteTopic = (topic) =>
     review: (dependents) => lossesView(topic, dependents),
     isEmpty: ({ feeders }) => feeders.length > 0,
     async run() {
-      await api('delete', '/topics/{topic}', { topic: topic.name });
+      await api('delete', '/topics/{topic}', { topic: topic.name, expected_id: topic.id });
       navigate(['topics']);
       return `Deleted topic ${topic.name}.`;
     },

@@ -49,7 +49,7 @@ const topicSettings = (topic) =>
         ['Value', ([name, value]) => row(code(value), muted(readable(name, value)))],
         [
           'Actions',
-          ([name, value]) => name !== 'durability' && actionButton('Edit', () => alterTopic(topic.name, name, value)),
+          ([name, value]) => name !== 'durability' && actionButton('Edit', () => alterTopic(topic, name, value)),
           'actions',
         ],
       ],
