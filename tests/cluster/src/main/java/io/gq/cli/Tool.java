@@ -5,6 +5,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 
 /** The command-line tools, run in this process without a terminal: a JVM for each command would cost more than most commands. */
@@ -22,6 +23,26 @@ public enum Tool {
     /** Runs as if on a terminal, on which the user types the text. */
     public Run answering(String typed, String... arguments) {
         return run(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)), true, arguments);
+    }
+
+    /** Runs as if on a terminal, on which the user confirms only after {@code meanwhile} has run. */
+    public Run confirmingAfter(Runnable meanwhile, String... arguments) {
+        InputStream hesitation = new InputStream() {
+            @Override
+            public int read() {
+                meanwhile.run();
+                return -1;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) {
+                return read();
+            }
+        };
+        return run(
+                new SequenceInputStream(hesitation, new ByteArrayInputStream("yes\n".getBytes(StandardCharsets.UTF_8))),
+                true,
+                arguments);
     }
 
     private Run run(InputStream in, boolean answering, String... arguments) {

@@ -13,14 +13,19 @@ import io.gq.client.queue.QueueDescription;
 import io.gq.core.TopicPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A broker in this process, and command lines that its superuser runs. */
 final class LocalBroker implements AutoCloseable {
+
+    static final String PASSWORD = "open sesame";
 
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
@@ -30,11 +35,13 @@ final class LocalBroker implements AutoCloseable {
     private final GqClient client;
     private final Consumer reader;
 
-    LocalBroker(Path folder) throws IOException, InterruptedException {
+    LocalBroker(Path folder, String... settings) throws IOException, InterruptedException {
         this.folder = folder;
-        password = Files.writeString(folder.resolve("admin.password"), "open sesame\n");
+        password = Files.writeString(folder.resolve("admin.password"), PASSWORD + "\n");
         broker = EmbeddedBroker.start(
-                folder.resolve("broker"), List.of("groups.shards=1", "storage.disk_reserve_bytes=16MB"));
+                folder.resolve("broker"),
+                Stream.concat(Stream.of("groups.shards=1", "storage.disk_reserve_bytes=16MB"), Stream.of(settings))
+                        .toList());
         Tool.Run created = anonymous("gq-admin create-user admin --superuser --password-file " + password);
         assertThat(created.exit()).as(created.err()).isZero();
         client = GqClient.builder().bootstrap(broker.bootstrap()).build();
@@ -43,6 +50,10 @@ final class LocalBroker implements AutoCloseable {
 
     private long endOffset(TopicPartition partition) {
         return reader.endOffsets(List.of(partition)).get(partition);
+    }
+
+    String kafkaBootstrap() {
+        return broker.kafkaBootstrap();
     }
 
     GqClient client() {
@@ -57,6 +68,12 @@ final class LocalBroker implements AutoCloseable {
                 "admin",
                 "--login-password-file",
                 password.toString());
+    }
+
+    static int freePort() throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return free.getLocalPort();
+        }
     }
 
     /** Single quotes group words, and the text after {@code <<<} is the input file. */
@@ -75,6 +92,10 @@ final class LocalBroker implements AutoCloseable {
 
     Tool.Run answering(String typed, String line) {
         return tool(line).answering(typed + "\n", arguments(line, connection(), folder));
+    }
+
+    Tool.Run confirmingAfter(Runnable meanwhile, String line) {
+        return tool(line).confirmingAfter(meanwhile, arguments(line, connection(), folder));
     }
 
     /** Returns the output of the last line. */
