@@ -300,6 +300,14 @@ tiering:
     # Use the role of the EKS pod or its service account, the ECS task or the EC2 instance. Only this setting lets the broker
     # contact a metadata service.
     instance_role: false
+    # The checksum by which the server verifies an upload: crc32c, or md5 for servers that reject x-amz-checksum headers. If
+    # empty, it is crc32c.
+    checksum: ""
+    # The server-side encryption that uploads request, for a bucket policy that demands it: AES256, aws:kms or aws:kms:dsse.
+    # If empty, the bucket's default applies.
+    encryption: ""
+    # The id or ARN of the KMS key for that encryption. If empty, S3 uses the account's key aws/s3.
+    kms_key_id: ""
 
 # --- Raft and the cluster -------------------------------------------------------------------------------------------------
 

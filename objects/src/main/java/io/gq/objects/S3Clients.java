@@ -64,8 +64,10 @@ final class S3Clients {
                 .connectionTimeToLive(CONNECTION_AGE_MAX)
                 .expectContinueEnabled(false);
         settings.trust().ifPresent(http::tlsTrustManagersProvider);
-        // The SDK reads http_proxy and http.proxyHost, but not https.proxyHost.
-        if (ProxyConfiguration.builder().build().host() == null) {
+        if (settings.proxy().isPresent()) {
+            http.proxyConfiguration(settings.proxy().get());
+        } else if (ProxyConfiguration.builder().build().host() == null) {
+            // The SDK reads http_proxy and http.proxyHost, but not https.proxyHost.
             http.httpRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()));
         }
         return http;

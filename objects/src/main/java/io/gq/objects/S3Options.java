@@ -8,6 +8,9 @@ import java.net.URISyntaxException;
  *
  * @param addressing empty, {@code path} or {@code virtual}
  * @param instanceRole whether credentials may come from the metadata service of a container or machine
+ * @param checksum empty, {@code crc32c} or {@code md5}: the header by which the server checks an upload
+ * @param encryption empty, or the server-side encryption that uploads request
+ * @param kmsKeyId empty for the account's default key
  */
 public record S3Options(
         String endpoint,
@@ -15,14 +18,19 @@ public record S3Options(
         String addressing,
         String caFile,
         String credentialsFile,
-        boolean instanceRole) {
+        boolean instanceRole,
+        String checksum,
+        String encryption,
+        String kmsKeyId) {
 
     public static final String ENDPOINT_EXPECTED = "a URL such as https://minio.example:9000";
     public static final String REGION_EXPECTED = "a region such as eu-west-1";
 
     /** Whether nothing is specified. */
     public boolean isEmpty() {
-        return !instanceRole && (endpoint + region + addressing + caFile + credentialsFile).isEmpty();
+        return !instanceRole
+                && (endpoint + region + addressing + caFile + credentialsFile + checksum + encryption + kmsKeyId)
+                        .isEmpty();
     }
 
     /** A URL with credentials is not an endpoint. */

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
 
 /**
@@ -14,12 +15,15 @@ import software.amazon.awssdk.regions.Region;
  *
  * @param pathStyle whether the bucket is a part of the path instead of the host name
  * @param trust empty for Java's CAs
+ * @param proxy empty unless the endpoint has TLS and {@code HTTPS_PROXY} is set
  */
 record S3Settings(
         Optional<URI> endpoint,
         Region region,
         boolean pathStyle,
         Optional<TlsTrustManagersProvider> trust,
+        Optional<ProxyConfiguration> proxy,
+        S3Uploads uploads,
         S3Caller caller) {
 
     static S3Settings of(S3Options options, String bucket, S3Caller caller, Map<String, String> environment) {
@@ -40,7 +44,10 @@ record S3Settings(
                     return () -> managers;
                 });
         boolean pathStyle = isPathStyle(caller.spell("addressing"), options.addressing(), bucket, endpoint);
-        return new S3Settings(endpoint, Region.of(region), pathStyle, trust, caller);
+        boolean tls = endpoint.map(uri -> uri.getScheme().equals("https")).orElse(true);
+        Optional<ProxyConfiguration> proxy = tls ? HttpsProxy.of(environment) : Optional.empty();
+        return new S3Settings(
+                endpoint, Region.of(region), pathStyle, trust, proxy, S3Uploads.of(options, caller), caller);
     }
 
     private static boolean isPathStyle(String setting, String addressing, String bucket, Optional<URI> endpoint) {

@@ -8,10 +8,8 @@ import io.gq.core.objects.OversizedObjectException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -39,6 +37,7 @@ public final class S3Store implements ObjectStore {
     private final String bucket;
     private final String root;
     private final S3Caller caller;
+    private final S3Uploads uploads;
     private volatile boolean closed;
 
     /**
@@ -57,6 +56,7 @@ public final class S3Store implements ObjectStore {
         this.bucket = location.name();
         this.root = location.prefix();
         this.caller = settings.caller();
+        this.uploads = settings.uploads();
         S3ClientBuilder builder = S3Clients.configure(S3Client.builder(), settings)
                 .credentialsProvider(credentials)
                 .forcePathStyle(settings.pathStyle())
@@ -114,14 +114,8 @@ public final class S3Store implements ObjectStore {
 
     private void upload(String name, ByteBuffer content, @Nullable String ifNoneMatch) {
         String key = keyOf(name);
-        CRC32C crc = new CRC32C();
-        crc.update(content.duplicate());
-        String checksum = Base64.getEncoder()
-                .encodeToString(ByteBuffer.allocate(Integer.BYTES)
-                        .putInt((int) crc.getValue())
-                        .array());
         s3.putObject(
-                put -> put.bucket(bucket).key(key).checksumCRC32C(checksum).ifNoneMatch(ifNoneMatch),
+                put -> uploads.addHeaders(put.bucket(bucket).key(key).ifNoneMatch(ifNoneMatch), content),
                 RequestBody.fromContentProvider(
                         () -> new BufferStream(content.duplicate()), content.remaining(), "application/octet-stream"));
     }

@@ -57,6 +57,9 @@ public final class FakeS3 implements BeforeEachCallback, AfterEachCallback {
     String caFile = "";
     String credentialsFile = "";
     boolean instanceRole;
+    String checksum = "";
+    String encryption = "";
+    String kmsKeyId = "";
     int attempts = 6;
     Duration readTimeout = Duration.ofMinutes(1);
     Duration attemptTimeout = Duration.ofMinutes(2);
@@ -124,7 +127,16 @@ public final class FakeS3 implements BeforeEachCallback, AfterEachCallback {
     ObjectStore open(String bucket) {
         ObjectStore store = S3Store.open(
                 new StoreLocation.Bucket(bucket, ""),
-                new S3Options(endpoint, "us-east-1", addressing, caFile, credentialsFile, instanceRole),
+                new S3Options(
+                        endpoint,
+                        "us-east-1",
+                        addressing,
+                        caFile,
+                        credentialsFile,
+                        instanceRole,
+                        checksum,
+                        encryption,
+                        kmsKeyId),
                 new S3Caller("test", option -> "<" + option + ">", attempts, readTimeout, attemptTimeout),
                 environment);
         opened.add(store);

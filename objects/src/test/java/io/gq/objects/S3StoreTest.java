@@ -27,7 +27,7 @@ class S3StoreTest extends ObjectStoreContract {
         String endpoint = "http://127.0.0.1:" + System.getProperty("gq.s3.port");
         return S3Store.open(
                 (StoreLocation.Bucket) StoreLocation.parse(location).orElseThrow(),
-                new S3Options(endpoint, "us-east-1", "", "", "", false),
+                new S3Options(endpoint, "us-east-1", "", "", "", false, "", "", ""),
                 new S3Caller("test", option -> option, 3, Duration.ofMinutes(1), Duration.ofMinutes(1)),
                 Map.of("AWS_ACCESS_KEY_ID", "backup-check", "AWS_SECRET_ACCESS_KEY", secret));
     }

@@ -118,7 +118,10 @@ final class Options {
                                 s.text("tiering.s3.addressing", ""),
                                 s.text("tiering.s3.ca_file", ""),
                                 s.text("tiering.s3.credentials_file", ""),
-                                s.flag("tiering.s3.instance_role", false)))),
+                                s.flag("tiering.s3.instance_role", false),
+                                s.text("tiering.s3.checksum", ""),
+                                s.text("tiering.s3.encryption", ""),
+                                s.text("tiering.s3.kms_key_id", "")))),
                 s.section(() -> new RaftSettings(
                         s.duration("raft.election_timeout_min", "2s"),
                         s.duration("raft.election_timeout_max", "4s"),

@@ -52,6 +52,26 @@ public final class StoreOptions {
             description = "Use the role of the EKS pod or its service account, the ECS task or the EC2 instance.")
     boolean instanceRole;
 
+    @Option(
+            names = "--s3-checksum",
+            paramLabel = "crc32c|md5",
+            description =
+                    "The checksum of uploads; md5 is for servers that reject x-amz-checksum headers. Default: crc32c.")
+    String checksum = "";
+
+    @Option(
+            names = "--s3-encryption",
+            paramLabel = "TYPE",
+            description = "The server-side encryption that uploads request: AES256, aws:kms or aws:kms:dsse."
+                    + " Default: the bucket's.")
+    String encryption = "";
+
+    @Option(
+            names = "--s3-kms-key-id",
+            paramLabel = "ID",
+            description = "The id or ARN of the KMS key for --s3-encryption. Default: the account's key aws/s3.")
+    String kmsKeyId = "";
+
     /** Opens a directory or {@code s3://bucket/prefix}, without accessing it yet. */
     public ObjectStore open(String location) {
         return open(location, System.getenv());
@@ -61,7 +81,8 @@ public final class StoreOptions {
         StoreLocation parsed = StoreLocation.parse(location)
                 .orElseThrow(() -> new UsageException(
                         "backup location: '" + location + "' (expected: " + StoreLocation.EXPECTED + ")"));
-        S3Options options = new S3Options(endpoint, region, addressing, caFile, credentialsFile, instanceRole);
+        S3Options options = new S3Options(
+                endpoint, region, addressing, caFile, credentialsFile, instanceRole, checksum, encryption, kmsKeyId);
         if (parsed instanceof StoreLocation.Directory directory) {
             if (!options.isEmpty()) {
                 throw new UsageException("The --s3 options need a location that starts with s3://.");

@@ -1,0 +1,62 @@
+package io.gq.objects;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+
+/** Reads {@code HTTPS_PROXY} and {@code NO_PROXY}. The SDK reads only {@code http_proxy}, even for an endpoint with TLS. */
+final class HttpsProxy {
+
+    private static final String LOOPBACK = "localhost,127.0.0.1,";
+
+    private HttpsProxy() {}
+
+    /** @throws StoreSettingsException if the variable is not the URL of a proxy */
+    static Optional<ProxyConfiguration> of(Map<String, String> environment) {
+        return S3Settings.first("", environment, "https_proxy", "HTTPS_PROXY").map(text -> {
+            URI url = parse(text);
+            ProxyConfiguration.Builder proxy = ProxyConfiguration.builder()
+                    .useEnvironmentVariableValues(false)
+                    .useSystemPropertyValues(false)
+                    .endpoint(URI.create(
+                            url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort())))
+                    .nonProxyHosts(exceptions(S3Settings.first("", environment, "no_proxy", "NO_PROXY")
+                            .orElse("")));
+            if (url.getUserInfo() != null) {
+                String[] login = url.getUserInfo().split(":", 2);
+                proxy.username(login[0]).password(login.length > 1 ? login[1] : "");
+            }
+            return proxy.build();
+        });
+    }
+
+    /** The error omits the value, which may contain a password. */
+    private static URI parse(String text) {
+        String problem = "HTTPS_PROXY must be a URL such as http://proxy.example:3128.";
+        try {
+            URI url = new URI(text.contains("://") ? text : "http://" + text);
+            if (url.getHost() == null || !Set.of("http", "https").contains(String.valueOf(url.getScheme()))) {
+                throw new StoreSettingsException(problem);
+            }
+            return url;
+        } catch (URISyntaxException e) {
+            throw new StoreSettingsException(problem);
+        }
+    }
+
+    /** The SDK expects regular expressions. An entry stands for a host and all hosts in its domain. */
+    private static Set<String> exceptions(String list) {
+        return Arrays.stream((LOOPBACK + list.toLowerCase(Locale.ROOT)).split("[,\\s]+", -1))
+                .filter(entry -> !entry.isEmpty())
+                .map(entry -> entry.equals("*")
+                        ? ".*"
+                        : "(.*\\.)?" + entry.replaceFirst("^\\*?\\.", "").replaceAll("[^a-z0-9]", "\\\\$0"))
+                .collect(Collectors.toSet());
+    }
+}

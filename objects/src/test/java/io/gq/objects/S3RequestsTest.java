@@ -1,0 +1,116 @@
+package io.gq.objects;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.objects.LoopbackServer.Request;
+import io.gq.objects.LoopbackServer.Response;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ServerSocketFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+
+/** What servers, bucket policies and proxies demand of a request. */
+class S3RequestsTest {
+
+    @RegisterExtension
+    final FakeS3 s3 = new FakeS3();
+
+    private Request upload() throws IOException {
+        s3.open().put("a", UTF_8.encode("abc"));
+        return s3.requests().get(0);
+    }
+
+    @Test
+    void shouldSendCrc32cAndRequestNoEncryptionByDefault() throws IOException {
+        Request put = upload();
+
+        assertThat(put.header("x-amz-checksum-crc32c")).isEqualTo("Nks/tw==");
+        assertThat(put.header("x-amz-server-side-encryption")).isEmpty();
+    }
+
+    @Test
+    void shouldSendMd5InsteadOfAnyNewerChecksum() throws IOException {
+        s3.checksum = "md5";
+
+        Request put = upload();
+
+        assertThat(put.header("Content-MD5")).isEqualTo("kAFQmDzST7DWlj99KOF/cg==");
+        assertThat(put.headers().keySet()).noneMatch(name -> name.matches("(?i).*checksum.*"));
+    }
+
+    @Test
+    void shouldRequestEncryptionWithAKey() throws IOException {
+        s3.encryption = "aws:kms";
+        s3.kmsKeyId = "alias/gq";
+
+        Request put = upload();
+
+        assertThat(put.header("x-amz-server-side-encryption")).isEqualTo("aws:kms");
+        assertThat(put.header("x-amz-server-side-encryption-aws-kms-key-id")).isEqualTo("alias/gq");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sha1, '', '', <checksum>: sha1", "'', kms, '', <encryption>: kms", "'', AES256, k, <kms-key-id> needs"
+    })
+    void shouldRejectAnInvalidOption(String checksum, String encryption, String key, String message) {
+        s3.checksum = checksum;
+        s3.encryption = encryption;
+        s3.kmsKeyId = key;
+
+        assertThatThrownBy(s3::open).isInstanceOf(StoreSettingsException.class).hasMessageContaining(message);
+    }
+
+    /** The proxy rejects the tunnel, so the endpoint's host name is never resolved. */
+    @Test
+    void shouldAskTheHttpsProxyForATunnel() throws Exception {
+        List<Request> tunnels = new CopyOnWriteArrayList<>();
+        try (LoopbackServer proxy = new LoopbackServer(ServerSocketFactory.getDefault(), request -> {
+            tunnels.add(request);
+            return Response.of(403, "");
+        })) {
+            s3.endpoint = "https://store.invalid";
+            s3.attempts = 1;
+            s3.environment.put("HTTPS_PROXY", "http://127.0.0.1:" + proxy.port());
+
+            assertThatIOException().isThrownBy(() -> s3.open().get("a"));
+        }
+
+        assertThat(tunnels).extracting(Request::method).containsOnly("CONNECT");
+        assertThat(s3.requests()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "corp.invalid, true",
+        "s3.corp.invalid, true",
+        "a.b-c.invalid, true",
+        "127.0.0.1, true",
+        "mycorp.invalid, false",
+        "corpxinvalid, false"
+    })
+    void shouldExemptTheDomainsInNoProxy(String host, boolean direct) {
+        ProxyConfiguration proxy = HttpsProxy.of(
+                        Map.of("https_proxy", "ann:a%3Ab@proxy.invalid:3128", "NO_PROXY", "Corp.invalid, .b-c.invalid"))
+                .orElseThrow();
+
+        assertThat(proxy.nonProxyHosts().stream().anyMatch(host::matches)).isEqualTo(direct);
+        assertThat(List.of(proxy.host(), proxy.username(), proxy.password()))
+                .containsExactly("proxy.invalid", "ann", "a:b");
+    }
+
+    @Test
+    void shouldRejectAnInvalidProxyWithoutShowingIt() {
+        assertThatThrownBy(() -> HttpsProxy.of(Map.of("HTTPS_PROXY", "socks5://ann:secret@proxy.invalid")))
+                .hasMessageContaining("HTTPS_PROXY")
+                .hasMessageNotContaining("secret");
+    }
+}
