@@ -163,6 +163,7 @@ public final class MethodTable {
             "gq.v1.Routes/Restore",
             "gq.v1.Admin/RecoverPartition",
             "gq.v1.Admin/VerifyPartition",
+            "gq.v1.Admin/AdoptStore",
             "gq.v1.Admin/FinalizeUpgrade");
 
     private static final List<String> PEER = List.of(
