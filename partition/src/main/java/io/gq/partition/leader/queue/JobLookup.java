@@ -119,15 +119,20 @@ public final class JobLookup {
         if (found != null && found.delivery().mark().isJob()) {
             return job(found, payload ? log.record(offset) : null, 0, payload);
         }
-        Record record = log.record(offset);
-        if (record != null) {
-            return found == null || isSkipped(offset) ? null : job(found, record, 0, payload);
+        // A waiting record is always local, although the batch that it arrived in may be evicted.
+        Record record = found == null || offset < machine.localStartOffset() ? null : log.record(offset);
+        Optional<DelayedRecords.Delayed> waiting = record == null ? delayed.find(offset) : Optional.empty();
+        if (waiting.isPresent()) {
+            return deliversDelayed() ? scheduled(waiting.get(), payload) : null;
         }
-        Optional<DelayedRecords.Delayed> waiting = delayed.find(offset);
-        if (waiting.isPresent() && deliversDelayed()) {
-            return scheduled(waiting.get(), payload);
+        if (found == null) {
+            return null;
         }
-        return found == null ? null : cancelledAtLevel2(offset, payload);
+        record = record == null ? log.record(offset) : record;
+        if (record == null) {
+            return cancelledAtLevel2(offset, payload);
+        }
+        return isSkipped(offset) ? null : job(found, record, 0, payload);
     }
 
     /** Level 2 keeps no row for a job that was cancelled during its delay. */
