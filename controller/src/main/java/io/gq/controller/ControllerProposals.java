@@ -171,9 +171,9 @@ public final class ControllerProposals {
     }
 
     public Proposal changeTiering(ClusterImage image, ChangeTiering change) {
+        Feature needed = change.hasRenewMarker() || change.hasAdoptStore() ? Feature.MARKER_RENEWAL : Feature.TIERING;
         return propose(
-                image,
-                command(image).setNeedsFeatureLevel(Feature.TIERING.level()).setChangeTiering(change));
+                image, command(image).setNeedsFeatureLevel(needed.level()).setChangeTiering(change));
     }
 
     public RouteId newRouteId() {

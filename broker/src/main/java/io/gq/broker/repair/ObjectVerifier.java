@@ -2,13 +2,11 @@ package io.gq.broker.repair;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.objects.ObjectStore;
 import io.gq.partition.tier.Extent;
-import io.gq.partition.tier.ExtentFooter;
 import io.gq.partition.tier.ExtentName;
 import io.gq.partition.tier.PartitionObjects;
-import io.gq.partition.tier.TierMetrics;
 import io.gq.proto.v1.ObjectCheck;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +41,17 @@ final class ObjectVerifier {
     private final PartitionObjects objects;
     private final LongSupplier logStart;
     private final BooleanSupplier timedOut;
+    private final Predicate<Extent> repair;
     private final ObjectCheck.Builder result = ObjectCheck.newBuilder();
 
-    ObjectVerifier(Catalogue catalogue, PartitionObjects objects, LongSupplier logStart, BooleanSupplier timedOut) {
+    /** @param repair receives each damaged extent, and returns whether any of its records are local */
+    ObjectVerifier(
+            Catalogue catalogue,
+            PartitionObjects objects,
+            LongSupplier logStart,
+            BooleanSupplier timedOut,
+            Predicate<Extent> repair) {
+        this.repair = repair;
         this.catalogue = catalogue;
         this.objects = objects;
         this.logStart = logStart;
@@ -61,8 +68,8 @@ final class ObjectVerifier {
                 long to = window.size() < windowExtents
                         ? Long.MAX_VALUE
                         : window.get(window.size() - 1).endOffset();
-                Map<ExtentName, Long> sizes = list(window, from, to);
-                window.forEach(extent -> check(extent, sizes.get(extent.name())));
+                Map<ExtentName, ObjectStore.Entry> listed = list(window, from, to);
+                window.forEach(extent -> check(extent, listed.get(extent.name())));
                 from = to;
             }
         } catch (BrokerException e) {
@@ -82,18 +89,18 @@ final class ObjectVerifier {
         return window;
     }
 
-    /** Returns the sizes of the window's objects, and counts the others that start in its range. */
-    private Map<ExtentName, Long> list(List<Extent> window, long from, long to) {
+    /** Returns the window's objects, and counts the others that start in its range. */
+    private Map<ExtentName, ObjectStore.Entry> list(List<Extent> window, long from, long to) {
         Set<ExtentName> wanted = window.stream().map(Extent::name).collect(Collectors.toSet());
-        Map<ExtentName, Long> sizes = new HashMap<>();
-        objects.list((name, bytes) -> {
+        Map<ExtentName, ObjectStore.Entry> listed = new HashMap<>();
+        objects.list((name, entry) -> {
             if (wanted.contains(name)) {
-                sizes.put(name, bytes);
+                listed.put(name, entry);
             } else if (from <= name.firstOffset() && name.firstOffset() < to && !isCatalogued(name)) {
                 result.setUncatalogued(result.getUncatalogued() + 1);
             }
         });
-        return sizes;
+        return listed;
     }
 
     private boolean isCatalogued(ExtentName name) {
@@ -101,7 +108,7 @@ final class ObjectVerifier {
                 .anyMatch(extent -> extent.name().equals(name));
     }
 
-    private void check(Extent extent, @Nullable Long listedBytes) {
+    private void check(Extent extent, ObjectStore.@Nullable Entry listed) {
         if (timedOut.getAsBoolean()) {
             throw new BrokerException(
                     ErrorCode.TIMEOUT, "The time limit was reached at offset " + extent.firstOffset() + ".");
@@ -109,16 +116,20 @@ final class ObjectVerifier {
         if (isExpired(extent)) {
             return;
         }
-        Optional<String> damage = damage(extent, listedBytes);
-        if (isExpired(extent)) {
-            return; // its object may have been deleted during the check
+        Optional<String> damage = damage(extent, listed);
+        if (isExpired(extent) || (damage.isPresent() && !isCatalogued(extent.name()))) {
+            return; // its object may have been deleted or replaced during the check
         }
         result.setObjects(result.getObjects() + 1).setBytes(result.getBytes() + extent.objectBytes());
         damage.ifPresent(sentence -> {
             result.setDamaged(result.getDamaged() + 1);
+            boolean repairs = repair.test(extent);
             if (result.getDamageCount() < DAMAGE_MAX) {
                 result.addDamage(sentence + " It holds offsets " + extent.firstOffset() + " to "
-                        + (extent.endOffset() - 1) + ".");
+                        + (extent.endOffset() - 1) + "."
+                        + (repairs
+                                ? " The leader keeps those that are still on the disks, to upload them again."
+                                : ""));
             }
         });
     }
@@ -127,26 +138,8 @@ final class ObjectVerifier {
         return extent.endOffset() <= logStart.getAsLong();
     }
 
-    private Optional<String> damage(Extent extent, @Nullable Long listedBytes) {
-        if (listedBytes == null || listedBytes != extent.objectBytes()) {
-            objects.metrics().failed(TierMetrics.Operation.READ);
-            return Optional.of("The object " + objects.locationOf(extent.name())
-                    + (listedBytes == null
-                            ? " is missing."
-                            : " has " + listedBytes + " bytes instead of " + extent.objectBytes() + "."));
-        }
-        try {
-            if (result.getRead()) {
-                for (ExtentFooter.Chunk chunk : objects.footer(extent).chunks()) {
-                    var unused = objects.batches(extent, List.of(chunk));
-                }
-            }
-            return Optional.empty();
-        } catch (BrokerException e) {
-            if (e.getCause() instanceof IOException) {
-                throw e; // a failure of the store says nothing about the object
-            }
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
+    private Optional<String> damage(Extent extent, ObjectStore.@Nullable Entry listed) {
+        return objects.damageIn(listed, extent)
+                .or(() -> result.getRead() ? objects.damageAnywhere(extent) : Optional.empty());
     }
 }

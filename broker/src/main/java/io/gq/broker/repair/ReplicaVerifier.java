@@ -90,7 +90,11 @@ public final class ReplicaVerifier {
     private static ObjectCheck verifyObjects(HostedPartition partition, boolean read, BooleanSupplier timedOut) {
         TieredLog tiers = partition.tiers();
         ObjectCheck check = new ObjectVerifier(
-                        tiers.catalogue()::from, tiers.objects(), partition.view()::logStartOffset, timedOut)
+                        tiers.catalogue()::from,
+                        tiers.objects(),
+                        partition.view()::logStartOffset,
+                        timedOut,
+                        tiers::suspect)
                 .run(read, ObjectVerifier.WINDOW_EXTENTS);
         LOG.info(
                 "verified objects partition={} objects={} read={} damaged={} error=\"{}\"",

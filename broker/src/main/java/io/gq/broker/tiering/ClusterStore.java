@@ -1,95 +1,53 @@
 package io.gq.broker.tiering;
 
-import io.gq.controller.image.ClusterImage;
-import io.gq.core.NodeId;
 import io.gq.core.io.IoConsumer;
 import io.gq.core.objects.ObjectStore;
-import io.gq.core.replication.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's part of the object store. A broker that is configured with another bucket, or whose shared directory is not mounted, must
- * neither report an upload nor a deletion as done, so every change checks that the store has the cluster's marker. Thread-safe.
+ * The cluster's part of the object store. Every change needs the consent of the {@link StoreGuard}, so a broker whose store is another one, is
+ * not mounted or belongs to a later state of the cluster reports neither an upload nor a deletion as done. Thread-safe.
  */
-final class ClusterStore implements ObjectStore {
-
-    private final @Nullable ObjectStore store;
-    private final NodeId node;
-    private final Supplier<ClusterImage> images;
-
-    /** @param store null if the broker has no {@code tiering.location} */
-    ClusterStore(@Nullable ObjectStore store, NodeId node, Supplier<ClusterImage> images) {
-        this.store = store;
-        this.node = node;
-        this.images = images;
-    }
-
-    private ObjectStore store() throws IOException {
-        if (store == null) {
-            throw new IOException("broker " + node + " has no tiering.location");
-        }
-        return store;
-    }
+record ClusterStore(MarkerObjects markers, StoreGuard guard) implements ObjectStore {
 
     private String root() {
-        return images.get().clusterId() + "/";
-    }
-
-    /** Writes the object that the controller's log is then to name as the marker. */
-    void putMarker(String marker) throws IOException {
-        String text = "Brokers recognize the store of cluster " + images.get().clusterId() + " by this object.\n";
-        store().put(root() + marker, StandardCharsets.UTF_8.encode(text));
-    }
-
-    /** Only for a marker that the controller's log does not name and never will. */
-    void deleteMarker(String marker) throws IOException {
-        store().delete(root() + marker);
+        return markers.root();
     }
 
     private ObjectStore checked() throws IOException {
-        String marker = images.get().tiering().marker();
-        if (marker.isEmpty()) {
-            throw new IOException("the controller has not marked the store yet");
-        }
-        if (store().get(root() + marker).isEmpty()) {
-            throw new IOException("broker " + node + " does not find the cluster's marker " + locationOf(marker)
-                    + "; check that its tiering.location is mounted, and is the same on all brokers");
-        }
-        return store();
+        guard.check();
+        return markers.store();
     }
 
     @Override
     public void put(String name, ByteBuffer content) throws IOException {
         checked().put(root() + name, content);
-        var unused = checked(); // the directory may have been unmounted in between
+        guard.check(); // the directory may have been unmounted in between
     }
 
     @Override
     public boolean putIfAbsent(String name, ByteBuffer content) throws IOException {
         boolean stored = checked().putIfAbsent(root() + name, content);
-        var unused = checked();
+        guard.check();
         return stored;
     }
 
     @Override
     public Optional<byte[]> get(String name) throws IOException {
-        return explained(store().get(root() + name));
+        return explained(markers.store().get(root() + name));
     }
 
     @Override
     public Optional<byte[]> get(String name, int position, int length) throws IOException {
-        return explained(store().get(root() + name, position, length));
+        return explained(markers.store().get(root() + name, position, length));
     }
 
     /** An object is missing only if this is the right store. */
     private Optional<byte[]> explained(Optional<byte[]> found) throws IOException {
         if (found.isEmpty()) {
-            var unused = checked();
+            guard.checkMarked();
         }
         return found;
     }
@@ -97,7 +55,8 @@ final class ClusterStore implements ObjectStore {
     @Override
     public void list(String prefix, IoConsumer<Entry> entries) throws IOException {
         String root = root();
-        checked()
+        guard.checkMarked();
+        markers.store()
                 .list(
                         root + prefix,
                         entry -> entries.accept(new Entry(
@@ -114,11 +73,12 @@ final class ClusterStore implements ObjectStore {
 
     @Override
     public String locationOf(String name) {
-        return store == null ? root() + name : store.locationOf(root() + name);
+        return markers.locationOf(name);
     }
 
     @Override
     public void close() {
+        ObjectStore store = markers.configured();
         if (store != null) {
             store.close();
         }

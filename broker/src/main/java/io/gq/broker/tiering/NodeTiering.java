@@ -27,10 +27,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -47,7 +49,6 @@ public final class NodeTiering implements AutoCloseable {
     private final NodeState state;
     private final ClusterStore store;
     private final TierStorage storage;
-    private final AtomicBoolean keeping = new AtomicBoolean();
 
     private volatile Scheduler.Cancellable keeper = () -> {};
 
@@ -63,15 +64,40 @@ public final class NodeTiering implements AutoCloseable {
                 runtime.threads().transfers(),
                 runtime.scheduler(),
                 runtime.nanoClock());
-        this.store = new ClusterStore(
+        MarkerObjects markers = new MarkerObjects(
                 config.configured() ? runtime.network().openObjectStore(config) : null,
                 runtime.node(),
                 state.images()::image);
+        StoreGuard guard = new StoreGuard(
+                markers,
+                () -> runtime.threads().waits().join(state.member().latestImage()),
+                runtime.nanoClock(),
+                config.deletionDelay());
+        state.images().onImage(image -> {
+            if (state.images().isCurrent()) {
+                guard.onImage(state.images().image());
+            }
+        });
+        runtime.metrics()
+                .gauge(
+                        "gq_tier_marker_mismatch",
+                        "1 if the object store's marker is missing, or shows that the store or this cluster is an earlier copy",
+                        Map.of(),
+                        () -> guard.mismatched() ? 1 : 0);
+        this.store = new ClusterStore(markers, guard);
         this.storage = new TierStorage(store, cache, new TierMeters(runtime.metrics()));
     }
 
     public TierStorage storage() {
         return storage;
+    }
+
+    /** @param propose commits a change from any broker, and completes once this broker's image has it */
+    public StoreAdopter adopter(Function<ChangeTiering, CompletableFuture<?>> propose) {
+        return new StoreAdopter(
+                store.markers(),
+                store.guard(),
+                new StoreAdopter.Environment(state.images()::current, propose, runtime.ids(), runtime.clock()));
     }
 
     /**
@@ -104,6 +130,8 @@ public final class NodeTiering implements AutoCloseable {
                         .uploadBytesPerSecond()
                         .bytes()),
                 queue(() -> 0),
+                queue(() -> 0),
+                store.guard(),
                 runtime.random(),
                 config.extentBytes().toIntExact(),
                 config.deletionDelay(),
@@ -115,7 +143,11 @@ public final class NodeTiering implements AutoCloseable {
             }
             Runnable wake = () -> Optional.ofNullable(duties.get()).ifPresent(all -> all.wake(replica.id()));
             return new TieringDuty(
-                    replica, replica.tiering(term, outside, wake), time, nodes -> disks(nodes, roomBytes.get()));
+                    replica,
+                    replica.tiering(term, outside, wake),
+                    store.guard(),
+                    time,
+                    nodes -> disks(nodes, roomBytes.get()));
         }));
     }
 
@@ -156,30 +188,43 @@ public final class NodeTiering implements AutoCloseable {
                         .proposeHere(
                                 proposals.changeTiering(images.image(), change).command())
                         .thenCompose(reply -> images.await(reply.getImageVersion())));
-        StoreKeeper work = new StoreKeeper(
-                store,
-                new StoreKeeper.Environment(
-                        images::image,
-                        propose,
-                        runtime.ids(),
-                        runtime.nanoClock(),
-                        runtime.config().tiering().deletionDelay(),
-                        storage.metrics()));
-        Runnable check = () -> {
-            if (!images.image().tiering().topics().isEmpty()
-                    && !state.stopping()
-                    && leadsController.getAsBoolean()
-                    && keeping.compareAndSet(false, true)) {
+        StoreKeeper.Environment env = new StoreKeeper.Environment(
+                images::image,
+                propose,
+                runtime.ids(),
+                runtime.nanoClock(),
+                runtime.config().tiering().deletionDelay(),
+                storage.metrics());
+        MarkerRenewer renewer = new MarkerRenewer(store.markers(), store.guard(), env);
+        // They run apart, because deleting a large topic takes many intervals.
+        Runnable keep = oneAtATime(new StoreKeeper(store, env)::run);
+        Runnable renew = oneAtATime(() -> renewer.run(leadsController.getAsBoolean()));
+        return runtime.scheduler().every(KEEPER_INTERVAL, () -> {
+            if (images.image().tiering().topics().isEmpty()) {
+                store.guard().clear();
+            } else if (images.isCurrent() && !state.stopping()) {
+                renew.run();
+                if (leadsController.getAsBoolean()) {
+                    keep.run();
+                }
+            }
+        });
+    }
+
+    /** Returns a task that starts the work on another thread, unless it still runs. */
+    private Runnable oneAtATime(Runnable work) {
+        AtomicBoolean running = new AtomicBoolean();
+        return () -> {
+            if (running.compareAndSet(false, true)) {
                 runtime.threads().calls().execute(() -> {
                     try {
                         work.run();
                     } finally {
-                        keeping.set(false);
+                        running.set(false);
                     }
                 });
             }
         };
-        return runtime.scheduler().every(KEEPER_INTERVAL, check);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.gq.broker.tiering;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.TieringImage;
 import io.gq.controller.image.Wire;
+import io.gq.core.Feature;
 import io.gq.core.TopicId;
 import io.gq.partition.tier.PartitionObjects;
 import io.gq.partition.tier.TierMetrics;
@@ -67,7 +68,7 @@ final class StoreKeeper {
                     purge(image, topic);
                 }
             }
-            mark(env.images().get().tiering());
+            mark(env.images().get());
             failing = false;
         } catch (IOException | RuntimeException e) {
             if (!failing) {
@@ -77,11 +78,15 @@ final class StoreKeeper {
         }
     }
 
-    private void mark(TieringImage tiering) throws IOException {
+    private void mark(ClusterImage image) throws IOException {
+        TieringImage tiering = image.tiering();
         if (tiering.marker().isEmpty() && !tiering.topics().isEmpty()) {
-            candidate = candidate == null ? "marker-" + env.ids().get() : candidate;
+            candidate = candidate == null ? MarkerObjects.PREFIX + env.ids().get() : candidate;
             try {
-                store.putMarker(candidate);
+                if (image.featureLevel() >= Feature.MARKER_RENEWAL.level()) {
+                    checkUnused(tiering);
+                }
+                store.markers().put(candidate);
             } catch (IOException e) {
                 env.metrics().failed(TierMetrics.Operation.UPLOAD);
                 throw e;
@@ -92,8 +97,23 @@ final class StoreKeeper {
         }
     }
 
+    /** No broker uploads without a marker, so an object shows that these disks were copied before their cluster had one. */
+    private void checkUnused(TieringImage tiering) throws IOException {
+        MarkerObjects markers = store.markers();
+        for (TopicId topic : tiering.topics()) {
+            String prefix = PartitionObjects.prefixOf(topic);
+            markers.store().list(markers.root() + prefix, entry -> {
+                throw new IOException("another copy of this cluster has uploaded to " + markers.locationOf(prefix)
+                        + "; stop this cluster, or run gq-admin adopt-store if it is meant to replace the other");
+            });
+        }
+    }
+
     private void purge(ClusterImage image, TopicId topic) throws IOException {
         String marker = image.tiering().marker();
+        if (!marker.isEmpty() && store.guard().onProbation()) {
+            return;
+        }
         long nowNs = env.nanoClock().getAsLong();
         boolean last = image.deletedTopic(topic).isEmpty()
                 && nowNs - withoutReplicasSinceNs.computeIfAbsent(topic, id -> nowNs)
@@ -110,13 +130,14 @@ final class StoreKeeper {
                             .build());
             LOG.info("objects of a deleted topic removed topicId={}", topic);
             if (!marker.isEmpty() && env.images().get().tiering().marker().isEmpty()) {
-                store.deleteMarker(marker);
+                store.markers().delete(marker);
             }
         }
     }
 
     private void deleteObjects(TopicId topic) throws IOException {
         try {
+            store.guard().check(); // also if there are no objects, because the marker may be deleted next
             store.list(PartitionObjects.prefixOf(topic), entry -> {
                 store.delete(entry.name());
                 env.metrics().deleted();

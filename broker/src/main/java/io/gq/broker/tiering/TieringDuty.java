@@ -16,6 +16,7 @@ final class TieringDuty implements LeaderDuty {
 
     private final HostedPartition replica;
     private final TierLeader leader;
+    private final StoreGuard guard;
     private final ClockAgreement time;
     private final Function<List<NodeId>, TierLeader.Disks> disks;
 
@@ -27,10 +28,12 @@ final class TieringDuty implements LeaderDuty {
     TieringDuty(
             HostedPartition replica,
             TierLeader leader,
+            StoreGuard guard,
             ClockAgreement time,
             Function<List<NodeId>, TierLeader.Disks> disks) {
         this.replica = replica;
         this.leader = leader;
+        this.guard = guard;
         this.time = time;
         this.disks = disks;
     }
@@ -50,12 +53,17 @@ final class TieringDuty implements LeaderDuty {
                     "The controller has not written its marker to the object store yet; its log says why.");
             return NEVER;
         }
+        if (guard.onProbation()) {
+            replica.tieringFailure(guard.problem());
+            return LeaderDuty.nextTick(nowMs, TICK_MS);
+        }
         leader.run(nowMs, time.nowMs(), disks.apply(replicas));
-        replica.tieringFailure(leader.failure());
+        String failure = guard.mismatched() ? guard.problem() : leader.failure();
+        replica.tieringFailure(failure);
         long before = highWatermark;
         highWatermark = replica.view().highWatermark();
         // Whatever becomes due by time alone can wait for the sweep of all duties.
-        idle = highWatermark == before && leader.failure().isEmpty();
+        idle = highWatermark == before && failure.isEmpty();
         return idle ? NEVER : LeaderDuty.nextTick(nowMs, TICK_MS);
     }
 

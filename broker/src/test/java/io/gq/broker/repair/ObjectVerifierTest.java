@@ -3,6 +3,7 @@ package io.gq.broker.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.TopicId;
+import io.gq.core.objects.ObjectStore;
 import io.gq.partition.tier.Extent;
 import io.gq.partition.tier.ExtentName;
 import io.gq.partition.tier.PartitionObjects;
@@ -10,6 +11,7 @@ import io.gq.partition.tier.TierMetrics;
 import io.gq.proto.v1.ObjectCheck;
 import io.gq.testing.MemoryObjectStore;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -27,6 +29,8 @@ class ObjectVerifierTest {
     private final PartitionObjects objects =
             new PartitionObjects(new MemoryObjectStore(), new TopicId(new UUID(0, 1)), 0, new SilentMetrics());
     private final List<Extent> catalogue = new ArrayList<>();
+
+    private final List<Extent> reported = new ArrayList<>();
 
     private static final class SilentMetrics implements TierMetrics {
         @Override
@@ -58,7 +62,8 @@ class ObjectVerifierTest {
                         .toList(),
                 objects,
                 logStart,
-                timedOut);
+                timedOut,
+                extent -> extent.firstOffset() >= 50 && reported.add(extent));
     }
 
     @ParameterizedTest
@@ -77,10 +82,27 @@ class ObjectVerifierTest {
                 .containsExactly(
                         "The object " + objects.locationOf(missing) + " is missing. It holds offsets 10 to 19.",
                         "The object " + objects.locationOf(resized)
-                                + " has 3 bytes instead of 30. It holds offsets 50 to 59.");
+                                + " has 3 bytes instead of 30. It holds offsets 50 to 59."
+                                + " The leader keeps those that are still on the disks, to upload them again.");
+        assertThat(reported).containsExactly(catalogue.get(5));
         assertThat(check.getObjects()).isEqualTo(6);
         assertThat(check.getUncatalogued()).isEqualTo(2);
         assertThat(check.getError()).isEmpty();
+    }
+
+    @Test
+    void shouldReportAnObjectThatIsListedAsArchived() {
+        Extent extent = catalogue.get(0);
+
+        assertThat(objects.damageIn(listed(ObjectStore.Availability.ARCHIVED), extent)
+                        .orElseThrow())
+                .contains(objects.locationOf(extent.name()) + " is archived");
+        assertThat(objects.damageIn(listed(ObjectStore.Availability.RETRIEVED), extent))
+                .isEmpty();
+    }
+
+    private static ObjectStore.Entry listed(ObjectStore.Availability availability) {
+        return new ObjectStore.Entry("name", OBJECT_BYTES, Instant.EPOCH, availability);
     }
 
     @Test

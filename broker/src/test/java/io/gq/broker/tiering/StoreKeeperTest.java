@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class StoreKeeperTest {
@@ -43,10 +44,17 @@ class StoreKeeperTest {
             .clusterId("cluster")
             .topic(topic(TOPIC))
             .build();
-    private final ClusterStore store = new ClusterStore(bucket, NODE, () -> image);
+    private final ClusterStore store = store(bucket, NODE);
     private final StoreKeeper keeper = keeper(store);
 
-    private static TopicImage topic(TopicId id) {
+    private ClusterStore store(@Nullable MemoryObjectStore configured, NodeId node) {
+        MarkerObjects markers = new MarkerObjects(configured, node, () -> image);
+        StoreGuard guard = new StoreGuard(markers, () -> image, () -> 0, DELAY);
+        guard.onImage(image);
+        return new ClusterStore(markers, guard);
+    }
+
+    static TopicImage topic(TopicId id) {
         PartitionImage partition =
                 new PartitionImage(0, new GroupId(id.value()), List.of(), Assignment.initial(List.of(NODE)));
         return new TopicImage(id, "topic-" + id.value(), 0, Map.of("tiered", "true"), List.of(partition));
@@ -81,14 +89,13 @@ class StoreKeeperTest {
         keeper.run();
         upload(store, TOPIC, "a");
         MemoryObjectStore wrongBucket = new MemoryObjectStore();
-        ClusterStore wrong = new ClusterStore(wrongBucket, new NodeId(2), () -> image);
+        ClusterStore wrong = store(wrongBucket, new NodeId(2));
 
         assertThatThrownBy(() -> upload(wrong, TOPIC, "b"))
                 .hasMessageContaining("broker 2 does not find the cluster's marker");
         assertThatThrownBy(() -> wrong.delete("a")).hasMessageContaining("marker");
         assertThatThrownBy(() -> wrong.get("a", 0, 1)).hasMessageContaining("marker");
-        assertThatThrownBy(() -> upload(new ClusterStore(null, NODE, () -> image), TOPIC, "b"))
-                .hasMessageContaining("no tiering.location");
+        assertThatThrownBy(() -> upload(store(null, NODE), TOPIC, "b")).hasMessageContaining("no tiering.location");
         assertThat(wrongBucket.names()).isEmpty();
         assertThat(bucket.names()).containsExactlyInAnyOrder(MARKER, "cluster/" + TOPIC.value() + "/0/a");
     }
@@ -138,7 +145,7 @@ class StoreKeeperTest {
         keeper.run();
         upload(store, TOPIC, "a");
         image = image.change(0).deleteTopic(TOPIC).confirmDeletion(TOPIC, NODE).build();
-        StoreKeeper misconfigured = keeper(new ClusterStore(new MemoryObjectStore(), NODE, () -> image));
+        StoreKeeper misconfigured = keeper(store(new MemoryObjectStore(), NODE));
 
         for (StoreKeeper leader : List.of(misconfigured, keeper)) {
             assertThat(image.tiering().topics()).containsExactly(TOPIC);

@@ -10,6 +10,8 @@ import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.TopicId;
 import io.gq.proto.v1.ChangeTiering;
+import io.gq.proto.v1.MarkerRenewal;
+import io.gq.proto.v1.StoreAdoption;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -25,6 +27,8 @@ public final class TieringControl {
             TieringImage next = switch (command.getChangeCase()) {
                 case SET_MARKER -> withMarker(image.tiering(), command.getSetMarker());
                 case RELEASE_TOPIC_ID -> release(image, command.getReleaseTopicId());
+                case RENEW_MARKER -> renew(image, command.getRenewMarker());
+                case ADOPT_STORE -> adopt(image, command.getAdoptStore(), timestampMs);
                 case CHANGE_NOT_SET -> throw rejected("The tiering command is empty.");
             };
             return next.equals(image.tiering())
@@ -41,7 +45,41 @@ public final class TieringControl {
                 || !(tiering.marker().isEmpty() || tiering.marker().equals(marker))) {
             throw rejected("The cluster needs no new marker.");
         }
-        return new TieringImage(marker, tiering.topics());
+        return new TieringImage(marker, tiering.topics(), tiering.renewal(), tiering.adoptedMs());
+    }
+
+    private static TieringImage renew(ClusterImage image, MarkerRenewal next) {
+        checkLevel(image);
+        TieringImage tiering = image.tiering();
+        MarkerRenewal latest = tiering.renewal();
+        if (tiering.marker().isEmpty()
+                || next.getGeneration() != latest.getGeneration() + 1
+                || next.getPreviousToken() != latest.getToken()) {
+            throw rejected("The renewal does not follow generation " + latest.getGeneration() + " of the marker.");
+        }
+        return new TieringImage(tiering.marker(), tiering.topics(), next, tiering.adoptedMs());
+    }
+
+    private static TieringImage adopt(ClusterImage image, StoreAdoption adoption, long timestampMs) {
+        checkLevel(image);
+        TieringImage marked = withMarker(image.tiering(), adoption.getMarker());
+        MarkerRenewal renewal = marked.renewal();
+        if (adoption.hasRenewal()) {
+            if (adoption.getReplacedToken() != renewal.getToken()
+                    || adoption.getRenewal().getGeneration() < 1) {
+                throw new BrokerException(
+                        ErrorCode.NOT_READY, "The marker was renewed during the adoption; try again.");
+            }
+            renewal = adoption.getRenewal();
+        }
+        return new TieringImage(marked.marker(), marked.topics(), renewal, timestampMs);
+    }
+
+    private static void checkLevel(ClusterImage image) {
+        int level = Feature.MARKER_RENEWAL.level();
+        if (image.featureLevel() < level) {
+            throw rejected("Renewing the marker needs feature level " + level + ".");
+        }
     }
 
     private static TieringImage release(ClusterImage image, ByteString id) {

@@ -14,6 +14,7 @@ import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.proto.v1.ChangeTiering;
 import io.gq.proto.v1.ControllerCommand;
+import io.gq.proto.v1.MarkerRenewal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,32 @@ class TieringControlTest {
         assertThat(cluster.image.tiering().marker()).isEqualTo("first");
     }
 
+    private boolean acceptsRenewal(long generation, long token, long previousToken) {
+        return accepts(ChangeTiering.newBuilder()
+                .setRenewMarker(MarkerRenewal.newBuilder()
+                        .setGeneration(generation)
+                        .setToken(token)
+                        .setPreviousToken(previousToken)));
+    }
+
+    @Test
+    void shouldAcceptOnlyTheRenewalThatFollowsTheLatest() {
+        create("events", TIERED);
+        assertThat(acceptsRenewal(1, 11, 0)).as("there is no marker").isFalse();
+        acceptsMarker("first");
+
+        assertThat(List.of(
+                        acceptsRenewal(1, 11, 0),
+                        acceptsRenewal(1, 12, 0),
+                        acceptsRenewal(2, 21, 12),
+                        acceptsRenewal(3, 31, 11),
+                        acceptsRenewal(2, 21, 11)))
+                .containsExactly(true, false, false, false, true);
+        assertThat(ClusterImageCodec.decode(ByteBuffer.wrap(ClusterImageCodec.encode(cluster.image)))
+                        .tiering())
+                .isEqualTo(cluster.image.tiering());
+    }
+
     @Test
     void shouldRememberADeletedTopicUntilItsObjectsAreReleased() {
         create("plain", Map.of());
@@ -103,7 +130,8 @@ class TieringControlTest {
         cluster.image =
                 cluster.image.change(0).confirmDeletion(id, new NodeId(1)).build();
         cluster.image = ClusterImageCodec.decode(ByteBuffer.wrap(ClusterImageCodec.encode(cluster.image)));
-        assertThat(cluster.image.tiering()).isEqualTo(new TieringImage("first", Set.of(id)));
+        assertThat(cluster.image.tiering())
+                .isEqualTo(new TieringImage("first", Set.of(id), MarkerRenewal.getDefaultInstance(), 0));
 
         assertThat(accepts(release)).isTrue();
         assertThat(cluster.image.tiering()).isEqualTo(TieringImage.EMPTY);

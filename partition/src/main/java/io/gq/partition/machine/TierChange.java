@@ -6,6 +6,7 @@ import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.state.tier.ExtentTable;
 import io.gq.partition.state.tier.TierCommand;
 import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentName;
 
 /** Applies one {@link PartitionCommand.Tier}. The caller holds the monitor of the rows. */
 record TierChange(PartitionTables tables, SegmentedLog log, long committedOffset) {
@@ -16,6 +17,9 @@ record TierChange(PartitionTables tables, SegmentedLog log, long committedOffset
         long logStart = catalogue.logStart(log.startOffset());
         if (command instanceof TierCommand.Uploaded uploaded) {
             return add(uploaded.extent(), term, logStart);
+        }
+        if (command instanceof TierCommand.Replaced replaced) {
+            return replace(replaced, term, logStart);
         }
         if (command instanceof TierCommand.Evict evict) {
             long limit = Math.min(catalogue.uploadedEnd(), tables.evictionHold(log.startOffset(), true));
@@ -28,6 +32,17 @@ record TierChange(PartitionTables tables, SegmentedLog log, long committedOffset
             catalogue.drop(Math.min(((TierCommand.Deleted) command).offset(), logStart));
         }
         return Outcome.DONE;
+    }
+
+    private Outcome replace(TierCommand.Replaced command, long term, long logStart) {
+        ExtentTable catalogue = tables.extents();
+        ExtentName name = command.extent().name();
+        return catalogue.contains(name)
+                        || (name.term() == term && catalogue.replace(command.damaged(), command.extent(), logStart))
+                ? Outcome.DONE
+                : Outcome.rejected(
+                        ErrorCode.NOT_READY,
+                        "Extent " + name + " does not replace " + command.damaged() + " in this term.");
     }
 
     private Outcome add(Extent extent, long term, long logStart) {

@@ -15,8 +15,11 @@ import io.gq.partition.tier.ExtentCache;
 import io.gq.partition.tier.PartitionObjects;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,8 @@ public final class TieredLog {
     private final SegmentedLog local;
     private final ExtentTable catalogue;
     private final @Nullable RemoteReader remote;
+    private final NavigableSet<Extent> suspects =
+            new ConcurrentSkipListSet<>(Comparator.comparingLong(Extent::endOffset));
 
     /** @param remote null if this replica has no access to an object store */
     TieredLog(SegmentedLog local, ExtentTable catalogue, @Nullable RemoteReader remote) {
@@ -50,6 +55,33 @@ public final class TieredLog {
 
     public PartitionObjects objects() {
         return remote().objects();
+    }
+
+    /**
+     * Records that an object seems to be missing, corrupt or archived. While this replica leads, it then keeps the extent's local records, and
+     * uploads them again.
+     *
+     * @return false if none of its records is local
+     */
+    public boolean suspect(Extent extent) {
+        boolean repairable = extent.endOffset() > local.startOffset();
+        if (repairable) {
+            suspects.add(extent);
+        }
+        return repairable;
+    }
+
+    /** The first extent that was reported to {@link #suspect} and is not cleared yet. */
+    public Optional<Extent> firstSuspect() {
+        return suspects.stream().findFirst();
+    }
+
+    public boolean isSuspect(Extent extent) {
+        return suspects.contains(extent);
+    }
+
+    public void clearSuspect(Extent extent) {
+        suspects.remove(extent);
     }
 
     /** As {@link ExtentCache#recentFailure}. */
@@ -171,11 +203,8 @@ public final class TieredLog {
         if (unlistedBytes == 0) {
             return segments;
         }
-        List<SegmentInfo> parts = new ArrayList<>();
-        for (Extent extent : catalogue.from(startOffset(), EXTENTS_LISTED_MAX)) {
-            parts.add(new SegmentInfo(extent.firstOffset(), extent.endOffset(), extent.batchBytes(), false));
-            unlistedBytes -= extent.batchBytes();
-        }
+        List<SegmentInfo> parts = new ArrayList<>(catalogue.sizes(startOffset(), EXTENTS_LISTED_MAX));
+        unlistedBytes -= parts.stream().mapToLong(SegmentInfo::bytes).sum();
         long end = catalogue.uploadedEnd();
         if (unlistedBytes > 0) { // marked as active, so that this round stops there
             parts.add(new SegmentInfo(parts.get(parts.size() - 1).endOffset(), end, unlistedBytes, true));

@@ -7,7 +7,7 @@ import io.gq.partition.table.Encoder;
 /**
  * An object that holds consecutive record batches of a partition, followed by an {@link ExtentFooter}.
  *
- * @param endOffset the offset after its last batch
+ * @param endOffset the offset after its last batch, or the one from which another extent has replaced its batches
  * @param lastTerm the leader epoch of its last batch
  * @param batchBytes the size of its batches, which is also the position of the footer
  * @param footerCrc CRC32C of the footer, which in turn has the checksums of all batches
@@ -40,10 +40,13 @@ public record Extent(
         return batchBytes + footerBytes;
     }
 
+    /** The same object, of which only the records below the offset are used. */
+    public Extent below(long offset) {
+        return new Extent(name, offset, maxTimestampMs, lastTerm, batchBytes, footerBytes, footerCrc);
+    }
+
     public Encoder encode(Encoder out) {
-        return out.i64(name.firstOffset())
-                .i64(name.term())
-                .i64(name.nonce())
+        return name.encode(out)
                 .i64(endOffset)
                 .i64(maxTimestampMs)
                 .i32(lastTerm)
@@ -53,13 +56,6 @@ public record Extent(
     }
 
     public static Extent decode(Decoder in) {
-        return new Extent(
-                new ExtentName(in.i64(), in.i64(), in.i64()),
-                in.i64(),
-                in.i64(),
-                in.i32(),
-                in.i32(),
-                in.i32(),
-                in.i32());
+        return new Extent(ExtentName.decode(in), in.i64(), in.i64(), in.i32(), in.i32(), in.i32(), in.i32());
     }
 }

@@ -1,5 +1,7 @@
 package io.gq.partition.tier;
 
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
@@ -29,6 +31,14 @@ public record ExtentName(long firstOffset, long term, long nonce) {
         } catch (NumberFormatException e) {
             return Optional.empty();
         }
+    }
+
+    public Encoder encode(Encoder out) {
+        return out.i64(firstOffset).i64(term).i64(nonce);
+    }
+
+    public static ExtentName decode(Decoder in) {
+        return new ExtentName(in.i64(), in.i64(), in.i64());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.gq.partition.tier;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
+import io.gq.core.objects.ArchivedObjectException;
 import io.gq.core.objects.ObjectStore;
 import io.gq.partition.log.Crc;
 import io.gq.partition.tier.ExtentFooter.Chunk;
@@ -11,15 +12,19 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of one partition. Every method may wait for the store, and its errors name the object: STORAGE_ERROR if it is missing or
- * corrupt, and NOT_READY if the store has failed. Thread-safe.
+ * The objects of one partition. Every method may wait for the store, and its errors name the object: STORAGE_ERROR if it is missing,
+ * corrupt or archived, and NOT_READY if the store has failed. Thread-safe.
  *
  * @param store the cluster's part of the object store
  */
 public record PartitionObjects(ObjectStore store, TopicId topic, int partition, TierMetrics metrics) {
+
+    private static final String ARCHIVED = "is archived, and cannot be read until it is retrieved";
 
     /** The names of all objects of the topic start with it. */
     public static String prefixOf(TopicId topic) {
@@ -52,16 +57,64 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
         }
     }
 
-    /** Visits the extents in the store with their sizes, in no particular order. */
-    public void list(ObjLongConsumer<ExtentName> visitor) {
+    /** Visits the extents in the store, in no particular order. */
+    public void list(BiConsumer<ExtentName, ObjectStore.Entry> visitor) {
         String prefix = prefix();
         try {
             store.list(
                     prefix,
                     entry -> ExtentName.parse(entry.name().substring(prefix.length()))
-                            .ifPresent(name -> visitor.accept(name, entry.bytes())));
+                            .ifPresent(name -> visitor.accept(name, entry)));
         } catch (IOException e) {
             throw failed(TierMetrics.Operation.READ, "Cannot list " + store.locationOf(prefix), e);
+        }
+    }
+
+    /** Returns why a listed object cannot serve its extent, as a sentence. */
+    public Optional<String> damageIn(ObjectStore.@Nullable Entry listed, Extent extent) {
+        String problem;
+        if (listed == null) {
+            problem = "is missing";
+        } else if (listed.bytes() != extent.objectBytes()) {
+            problem = "has " + listed.bytes() + " bytes instead of " + extent.objectBytes();
+        } else if (listed.availability() == ObjectStore.Availability.ARCHIVED) {
+            problem = ARCHIVED;
+        } else {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(unusable(extent.name(), problem).getMessage());
+    }
+
+    /** Returns why the object cannot serve its extent, judging by its size and its footer. Takes one request. */
+    public Optional<String> damageAtEnd(Extent extent) {
+        return damage(() -> {
+            byte[] end = get(extent.name(), extent.batchBytes(), extent.footerBytes() + 1);
+            if (end.length != extent.footerBytes()) {
+                throw unusable(extent.name(), "does not have its size of " + extent.objectBytes() + " bytes");
+            }
+            check(extent.name(), extent.batchBytes(), ByteBuffer.wrap(end), extent.footerCrc());
+        });
+    }
+
+    /** Like {@link #damageAtEnd}, but downloads and checks every byte. */
+    public Optional<String> damageAnywhere(Extent extent) {
+        return damageAtEnd(extent)
+                .or(() -> damage(() -> {
+                    for (Chunk chunk : footer(extent).chunks()) {
+                        var unused = batches(extent, List.of(chunk));
+                    }
+                }));
+    }
+
+    private static Optional<String> damage(Runnable read) {
+        try {
+            read.run();
+            return Optional.empty();
+        } catch (BrokerException e) {
+            if (e.code() != ErrorCode.STORAGE_ERROR) {
+                throw e; // a failure of the store says nothing about the object
+            }
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
@@ -89,13 +142,18 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
         return contents;
     }
 
-    private byte[] read(ExtentName name, int position, int length) {
-        byte[] bytes;
+    private byte[] get(ExtentName name, int position, int length) {
         try {
-            bytes = store.get(prefix() + name, position, length).orElseThrow(() -> unusable(name, "is missing"));
+            return store.get(prefix() + name, position, length).orElseThrow(() -> unusable(name, "is missing"));
+        } catch (ArchivedObjectException e) {
+            throw unusable(name, ARCHIVED);
         } catch (IOException e) {
             throw failed(TierMetrics.Operation.READ, "Cannot read " + locationOf(name), e);
         }
+    }
+
+    private byte[] read(ExtentName name, int position, int length) {
+        byte[] bytes = get(name, position, length);
         metrics.downloaded(bytes.length);
         if (bytes.length != length) {
             throw unusable(name, "is truncated: it ends before position " + (position + length));

@@ -15,6 +15,7 @@ import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.log.RetentionProposer;
+import io.gq.partition.leader.tier.StoreClaim;
 import io.gq.partition.leader.tier.StoreQueue;
 import io.gq.partition.leader.tier.TierLeader;
 import io.gq.partition.log.RetentionPolicy;
@@ -63,6 +64,7 @@ final class TieredPartition {
     final DirectGroup group;
     final ManualClock clock;
     final MemoryObjectStore store;
+    final Claim claim = new Claim();
     final FaultyFiles cacheFiles = new FaultyFiles(5);
 
     /** The reads from the store that have not run yet. */
@@ -77,6 +79,23 @@ final class TieredPartition {
 
     private final RandomGenerator random = new SplittableRandom(1);
     private boolean woken;
+
+    static final class Claim implements StoreClaim {
+        boolean lost;
+        long adoptedMs;
+
+        @Override
+        public void check() throws IOException {
+            if (lost) {
+                throw new IOException("the marker is outdated");
+            }
+        }
+
+        @Override
+        public long adoptedMs() {
+            return adoptedMs;
+        }
+    }
 
     TieredPartition() {
         this(new DirectGroup(), new ManualClock(), new MemoryObjectStore());
@@ -114,9 +133,16 @@ final class TieredPartition {
 
     static TierLeader.Outside outside(
             Executor threads, RandomGenerator random, int extentBytes, Duration deletionDelay) {
+        return outside(threads, random, extentBytes, deletionDelay, new Claim());
+    }
+
+    private static TierLeader.Outside outside(
+            Executor threads, RandomGenerator random, int extentBytes, Duration deletionDelay, Claim claim) {
         return new TierLeader.Outside(
                 new StoreQueue(threads, new ManualScheduler(), () -> 0, () -> 0),
                 threads,
+                threads,
+                claim,
                 random,
                 extentBytes,
                 deletionDelay,
@@ -147,7 +173,7 @@ final class TieredPartition {
         leader = new TierLeader(
                 LeaderContext.untimed(machine(), group),
                 group.term,
-                outside(Runnable::run, random, extentBytes, DELETION_DELAY),
+                outside(Runnable::run, random, extentBytes, DELETION_DELAY, claim),
                 offset -> relocate.accept(offset),
                 () -> woken = true);
     }

@@ -74,6 +74,7 @@ class TieringRaceTest {
     @Test
     void shouldSweepAnUploadThatArrivesAfterTheFirstSweep() throws IOException {
         log.append(20);
+        log.leadNextTerm();
         log.age();
         log.pass(TieredPartition.DELETION_DELAY);
         log.store.put(

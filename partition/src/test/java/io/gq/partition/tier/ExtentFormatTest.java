@@ -48,9 +48,12 @@ class ExtentFormatTest {
     void shouldKeepTheFormatOfTheCommands() throws CommandCodec.MalformedCommandException {
         List<String> encoded = new ArrayList<>();
         for (TierCommand change : List.of(
-                new TierCommand.Uploaded(write().extent()), new TierCommand.Evict(7), new TierCommand.Deleted(8))) {
+                new TierCommand.Uploaded(write().extent()),
+                new TierCommand.Evict(7),
+                new TierCommand.Deleted(8),
+                new TierCommand.Replaced(new ExtentName(1, 2, 3), write().extent()))) {
             PartitionCommand command = new PartitionCommand.Tier(9, change);
-            assertThat(CommandCodec.decode(CommandCodec.encodePadded(command, 100)))
+            assertThat(CommandCodec.decode(CommandCodec.encodePadded(command, 200)))
                     .isEqualTo(command);
             encoded.add(HexFormat.of().formatHex(CommandCodec.encode(command).array()));
         }
@@ -60,7 +63,10 @@ class ExtentFormatTest {
                         "0150000000000000000901" + "00000000000000050000000000000003fffffffffffffffe"
                                 + "0000000000000019ffffffffffffffff000000030000007a000000511fe56221",
                         "01500000000000000009020000000000000007",
-                        "01500000000000000009030000000000000008");
+                        "01500000000000000009030000000000000008",
+                        "0150000000000000000904" + "000000000000000100000000000000020000000000000003"
+                                + "00000000000000050000000000000003fffffffffffffffe"
+                                + "0000000000000019ffffffffffffffff000000030000007a000000511fe56221");
     }
 
     @Test

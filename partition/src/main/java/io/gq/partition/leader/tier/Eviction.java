@@ -1,17 +1,26 @@
 package io.gq.partition.leader.tier;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.machine.PartitionStateMachine;
+import io.gq.partition.machine.TieredLog;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.state.tier.TierCommand;
+import io.gq.partition.tier.Extent;
+import java.io.IOException;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which records leave the brokers' disks, and proposes that. Thread-safe. */
-record Eviction(LeaderContext leader, int commandBytes, LongConsumer relocate) {
+record Eviction(LeaderContext leader, TierLeader.Outside outside, LongConsumer relocate) {
+
+    /** Lets other partitions have a turn, and keeps the time between a confirmation and its eviction short. */
+    private static final int EXTENTS_MAX = 32;
 
     /** Returns the offset below which the local retention no longer keeps records; at least the local start. */
     long target(RetentionPolicy local, OptionalLong agreedMs) {
@@ -23,7 +32,7 @@ record Eviction(LeaderContext leader, int commandBytes, LongConsumer relocate) {
                 .orElse(start);
     }
 
-    /** Evicts as much below the target as is uploaded and not held. Returns null if that is not worth an entry. May read the disk. */
+    /** Evicts as much below the target as is confirmed to be in the store and not held. Returns null if that is not worth an entry. May read the disk. */
     @Nullable
     CompletableFuture<?> evict(long target) {
         PartitionStateMachine machine = leader.machine();
@@ -37,14 +46,52 @@ record Eviction(LeaderContext leader, int commandBytes, LongConsumer relocate) {
             relocate.accept(settled);
         }
         long start = machine.localStartOffset();
-        boolean freesFiles =
-                machine.segments().stream().anyMatch(s -> start < s.endOffset() && s.endOffset() <= offset);
         // A hold that moves with every acknowledgement must not cause an entry each time.
-        if (offset <= start || (offset < uploaded && !freesFiles)) {
+        if (offset <= start || (offset < uploaded && !freesFiles(offset))) {
             return null;
         }
-        return leader.submit(
-                timeMs -> new PartitionCommand.Tier(timeMs, new TierCommand.Evict(offset)),
-                freesFiles ? commandBytes : 0);
+        return CompletableFuture.supplyAsync(() -> confirm(offset), outside.checks())
+                .thenCompose(confirmed -> leader.submit(
+                        timeMs -> new PartitionCommand.Tier(timeMs, new TierCommand.Evict(confirmed)),
+                        freesFiles(confirmed) ? outside.commandBytes() : 0));
+    }
+
+    private boolean freesFiles(long offset) {
+        long start = leader.machine().localStartOffset();
+        return leader.machine().segments().stream().anyMatch(s -> start < s.endOffset() && s.endOffset() <= offset);
+    }
+
+    /** Returns the offset, at most the given one, below which the store has every local record. Fails if it lacks the first. */
+    private long confirm(long offset) {
+        TieredLog log = leader.machine().tiers();
+        long start = leader.machine().localStartOffset();
+        long confirmed = start;
+        for (Extent extent : log.catalogue().from(start, EXTENTS_MAX)) {
+            if (extent.firstOffset() >= offset) {
+                break;
+            }
+            Optional<String> damage = damage(log, extent);
+            if (damage.isPresent()) {
+                log.suspect(extent);
+                if (confirmed == start) {
+                    throw new BrokerException(ErrorCode.STORAGE_ERROR, "Nothing is evicted. " + damage.get());
+                }
+                break;
+            }
+            confirmed = extent.endOffset();
+        }
+        try {
+            outside.claim().check();
+        } catch (IOException e) {
+            throw new BrokerException(ErrorCode.NOT_READY, "Nothing is evicted: " + e.getMessage(), e);
+        }
+        return Math.min(offset, confirmed);
+    }
+
+    /** A suspect may have an intact end. */
+    private static Optional<String> damage(TieredLog log, Extent extent) {
+        return log.isSuspect(extent)
+                ? Optional.of("The object " + log.objects().locationOf(extent.name()) + " awaits its repair.")
+                : log.objects().damageAtEnd(extent);
     }
 }

@@ -1,7 +1,6 @@
 package io.gq.partition.leader.tier;
 
 import io.gq.partition.leader.LeaderContext;
-import io.gq.partition.machine.TieredLog;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.state.tier.TierCommand;
 import io.gq.partition.tier.Extent;
@@ -9,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Deletes the objects that a partition no longer needs, for one term. Thread-safe. */
-record ObjectCollector(LeaderContext leader, long term, Executor executor) {
+/** Deletes the objects that retention has passed. Thread-safe. */
+record ObjectCollector(LeaderContext leader, Executor executor) {
 
     /** Lets other partitions have a turn, and bounds what a new leader repeats. */
     private static final int EXTENTS_MAX = 100;
@@ -39,25 +38,5 @@ record ObjectCollector(LeaderContext leader, long term, Executor executor) {
                         },
                         executor)
                 .thenCompose(deleted -> leader.propose(timeMs -> new PartitionCommand.Tier(timeMs, deleted)));
-    }
-
-    /**
-     * Deletes what earlier leaders uploaded but did not catalogue. This replica has applied every entry of their terms, and no later entry
-     * can add their extents, so the result does not depend on a clock or on whether it is still the only leader.
-     */
-    CompletableFuture<?> sweep() {
-        return CompletableFuture.runAsync(
-                () -> {
-                    TieredLog log = leader.machine().tiers();
-                    log.objects().list((name, bytes) -> {
-                        // The term is checked last, because a replica that was closed and deleted has no rows.
-                        if (name.term() < term
-                                && !log.catalogue().contains(name)
-                                && leader.machine().leaderTerm() == term) {
-                            log.objects().delete(name);
-                        }
-                    });
-                },
-                executor);
     }
 }

@@ -4,13 +4,17 @@ import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.config.PartitionConfig;
+import io.gq.partition.tier.ExtentName;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves a partition's records to the object store and off the disks, and deletes the objects that retention has passed. Created for each
@@ -19,6 +23,11 @@ import org.jspecify.annotations.Nullable;
 public final class TierLeader {
 
     private static final long SWEEP_INTERVAL_MS = Duration.ofDays(1).toMillis();
+
+    /** An operator may have removed the objects that stopped a sweep. */
+    private static final long STALE_SWEEP_INTERVAL_MS = Duration.ofMinutes(10).toMillis();
+
+    private static final Logger LOG = LoggerFactory.getLogger(TierLeader.class);
 
     /** How much space the disks of the partition's replicas have left. */
     public enum Disks {
@@ -31,13 +40,16 @@ public final class TierLeader {
 
     /**
      * @param uploads shared by the whole broker; each of its tasks holds an extent in memory
-     * @param deletions runs tasks that wait for the store
+     * @param checks confirms objects before an eviction, which must not wait behind a long transfer or listing
+     * @param deletions runs the other tasks that wait for the store
      * @param deletionDelay how long an object outlives its records, for lagging replicas and running backups
      * @param commandBytes the size to which an eviction is padded, as {@link RetentionProposer} explains for a trim
      */
     public record Outside(
             StoreQueue uploads,
+            Executor checks,
             Executor deletions,
+            StoreClaim claim,
             RandomGenerator random,
             int extentBytes,
             Duration deletionDelay,
@@ -45,10 +57,13 @@ public final class TierLeader {
 
     private final PartitionStateMachine machine;
     private final Outside outside;
+    private final Sweep.Term term;
     private final Uploader uploader;
+    private final Repair repair;
     private final Eviction eviction;
     private final ObjectCollector collector;
     private final Activity uploading;
+    private final Activity repairing;
     private final Activity evicting;
     private final Activity deleting;
 
@@ -59,6 +74,10 @@ public final class TierLeader {
     private long observedMs = -1;
     private long firstRunMs = -1;
     private volatile long sweptMs = -1;
+    private volatile long sweptAdoptionMs;
+
+    /** The object at which the latest sweep stopped. */
+    private volatile @Nullable ExtentName foreign;
 
     /**
      * @param relocate receives the offset up to which records could be evicted but for delayed ones
@@ -68,8 +87,12 @@ public final class TierLeader {
         this.machine = leader.machine();
         this.outside = outside;
         this.uploader = new Uploader(leader, term, outside);
-        this.eviction = new Eviction(leader, outside.commandBytes(), relocate);
-        this.collector = new ObjectCollector(leader, term, outside.deletions());
+        this.term = new Sweep.Term(term, machine.highWatermark());
+        this.sweptAdoptionMs = outside.claim().adoptedMs();
+        this.repair = new Repair(machine, new Uploader(leader, term, outside), outside.uploads());
+        this.eviction = new Eviction(leader, outside, relocate);
+        this.collector = new ObjectCollector(leader, outside.deletions());
+        this.repairing = new Activity("repair", machine.group(), wake);
         this.uploading = new Activity("upload", machine.group(), wake);
         this.evicting = new Activity("evict", machine.group(), wake);
         this.deleting = new Activity("delete", machine.group(), wake);
@@ -82,12 +105,14 @@ public final class TierLeader {
      * @param agreedMs the wall time by which ages are counted; empty while the brokers' clocks disagree
      */
     public void run(long nowMs, OptionalLong agreedMs, Disks disks) {
-
         PartitionConfig config = machine.config();
         RetentionPolicy local = config.localRetention();
         long target = local == null ? 0 : eviction.target(local, agreedMs);
         if (uploading.isReady(nowMs)) {
             uploading.start(uploader.hasUnfinishedUpload() ? uploader.finish() : upload(config, target, disks));
+        }
+        if (repairing.isReady(nowMs)) {
+            repairing.start(repair.step());
         }
         if (evicting.isReady(nowMs)) {
             // Loaded records are history already, and they do not age until the topic opens.
@@ -136,20 +161,47 @@ public final class TierLeader {
 
     private @Nullable CompletableFuture<?> delete(long nowMs, long delayMs) {
         firstRunMs = firstRunMs < 0 ? nowMs : firstRunMs;
-        if (collector.hasExtentsBelow(expiredStart)) {
-            return collector.deleteExpired(expiredStart);
-        }
+        long intervalMs = foreign == null ? SWEEP_INTERVAL_MS : STALE_SWEEP_INTERVAL_MS;
         // The first sweep waits for the uploads that the previous leader had in flight.
-        boolean due = sweptMs < 0 ? nowMs - firstRunMs >= delayMs : nowMs - sweptMs >= SWEEP_INTERVAL_MS;
-        return due ? collector.sweep().thenRun(() -> sweptMs = nowMs) : null;
+        boolean due = sweptMs < 0 ? nowMs - firstRunMs >= delayMs : nowMs - sweptMs >= intervalMs;
+        if (due || outside.claim().adoptedMs() != sweptAdoptionMs) {
+            return CompletableFuture.runAsync(this::sweep, outside.deletions())
+                    .thenRun(() -> sweptMs = due ? nowMs : sweptMs);
+        }
+        return foreign == null && collector.hasExtentsBelow(expiredStart)
+                ? collector.deleteExpired(expiredStart)
+                : null;
     }
 
-    /** Why the partition uploads or deletes nothing; empty if it works. */
+    private void sweep() {
+        long adoptedMs = outside.claim().adoptedMs();
+        ExtentName found = new Sweep(machine, term, adoptedMs).run().orElse(null);
+        if (found != null && foreign == null) {
+            LOG.warn("tiering deletes nothing group={} cause=\"{}\"", machine.group(), describe(found));
+        }
+        foreign = found;
+        sweptAdoptionMs = adoptedMs;
+    }
+
+    private String describe(ExtentName name) {
+        return "The object " + machine.tiers().objects().locationOf(name) + " is from a later state of this partition,"
+                + " so no object is deleted. If this cluster runs on a copy of the disks, stop it. If it is meant to"
+                + " replace the original, or has lost records in a recovery, run gq-admin adopt-store.";
+    }
+
+    /** Why the partition uploads, evicts or deletes nothing; empty if it works. */
     public String failure() {
         if (machine.config().localRetention() != null && hasCompactedPart()) {
             return "Uploads start once retention has deleted the compacted records below offset " + machine.cleanTo()
                     + ".";
         }
-        return uploading.failure().isEmpty() ? deleting.failure() : uploading.failure();
+        ExtentName name = foreign;
+        return name != null
+                ? describe(name)
+                : Stream.of(uploading, repairing, evicting, deleting)
+                        .map(Activity::failure)
+                        .filter(failure -> !failure.isEmpty())
+                        .findFirst()
+                        .orElse("");
     }
 }

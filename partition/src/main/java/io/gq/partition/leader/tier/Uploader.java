@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Uploads a partition's extents, one at a time, for one term. Its steps must not overlap. */
@@ -22,15 +23,19 @@ final class Uploader {
 
     private static final int READ_BYTES = 1 << 20;
 
+    /** @param obsolete the object that the catalogue no longer needs once the command is accepted */
+    private record Proposal(
+            TierCommand command, ExtentName name, @Nullable ExtentName obsolete) {}
+
     private final LeaderContext leader;
     private final PartitionStateMachine machine;
     private final long term;
     private final TierLeader.Outside outside;
 
     /** It was proposed, and may or may not be in the catalogue. Only a repeated proposal can tell, and until then it must not be deleted. */
-    private volatile @Nullable Extent undecided;
+    private volatile @Nullable Proposal undecided;
 
-    /** It may be in the store, but will never be in the catalogue. */
+    /** It may be in the store, but is not in the catalogue and never will be. */
     private volatile @Nullable ExtentName abandoned;
 
     Uploader(LeaderContext leader, long term, TierLeader.Outside outside) {
@@ -46,22 +51,37 @@ final class Uploader {
 
     /** Settles what an earlier step has left. */
     CompletableFuture<Void> finish() {
-        Extent extent = undecided;
-        return extent != null
-                ? catalogue(extent)
+        Proposal proposal = undecided;
+        return proposal != null
+                ? catalogue(proposal)
                 : CompletableFuture.runAsync(this::deleteAbandoned, outside.uploads());
     }
 
     /** Uploads the next stable batches, and adds them to the catalogue. */
     CompletableFuture<Void> upload(int bytesMax) {
-        return CompletableFuture.supplyAsync(() -> store(bytesMax), outside.uploads())
-                .thenCompose(
-                        extent -> extent.map(this::catalogue).orElseGet(() -> CompletableFuture.completedFuture(null)));
+        return run(() -> store(machine.tierStatus().uploadedEndOffset(), machine.lastStableOffset(), bytesMax)
+                .map(extent -> new Proposal(new TierCommand.Uploaded(extent), extent.name(), null)));
     }
 
-    private Optional<Extent> store(int bytesMax) {
-        long from = machine.tierStatus().uploadedEndOffset();
-        long to = machine.lastStableOffset();
+    /** Uploads those batches of an extent that are still local, and replaces them in the catalogue. */
+    CompletableFuture<Void> replace(Extent damaged) {
+        return run(() -> store(
+                        Math.max(damaged.firstOffset(), machine.localStartOffset()),
+                        damaged.endOffset(),
+                        damaged.batchBytes())
+                .map(extent -> new Proposal(
+                        new TierCommand.Replaced(damaged.name(), extent),
+                        extent.name(),
+                        extent.firstOffset() == damaged.firstOffset() ? damaged.name() : null)));
+    }
+
+    private CompletableFuture<Void> run(Supplier<Optional<Proposal>> upload) {
+        return CompletableFuture.supplyAsync(upload, outside.uploads())
+                .thenCompose(
+                        stored -> stored.map(this::catalogue).orElseGet(() -> CompletableFuture.completedFuture(null)));
+    }
+
+    private Optional<Extent> store(long from, long to, int bytesMax) {
         if (machine.leaderTerm() != term || from >= to) {
             return Optional.empty();
         }
@@ -77,8 +97,6 @@ final class Uploader {
         outside.uploads().charge(written.extent().objectBytes());
         abandoned = written.extent().name();
         machine.tiers().objects().put(written.extent().name(), written.content());
-        undecided = written.extent();
-        abandoned = null;
         return Optional.of(written.extent());
     }
 
@@ -113,10 +131,12 @@ final class Uploader {
                 BatchThinning.placeholder(offset, (int) (batch.nextOffset() - offset), batch.leaderEpoch()), 0);
     }
 
-    private CompletableFuture<Void> catalogue(Extent extent) {
-        return leader.submit(timeMs -> new PartitionCommand.Tier(timeMs, new TierCommand.Uploaded(extent)), 0)
+    private CompletableFuture<Void> catalogue(Proposal proposal) {
+        undecided = proposal;
+        abandoned = null;
+        return leader.submit(timeMs -> new PartitionCommand.Tier(timeMs, proposal.command()), 0)
                 .thenCompose(outcome -> {
-                    abandoned = outcome.error() == null ? null : extent.name();
+                    abandoned = outcome.error() == null ? proposal.obsolete() : proposal.name();
                     undecided = null;
                     return abandoned == null ? CompletableFuture.completedFuture(null) : finish();
                 });

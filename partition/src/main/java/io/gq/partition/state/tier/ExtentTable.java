@@ -1,5 +1,6 @@
 package io.gq.partition.state.tier;
 
+import io.gq.partition.log.SegmentInfo;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
@@ -7,6 +8,7 @@ import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import io.gq.partition.tier.Extent;
 import io.gq.partition.tier.ExtentName;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -112,7 +114,7 @@ public final class ExtentTable {
         return offset >= uploadedEnd()
                 ? List.of()
                 : rows.scan(key(offset + 1), END, max).stream()
-                        .map(row -> Extent.decode(new Decoder(row.value(), Long.BYTES)))
+                        .map(ExtentTable::extentOf)
                         .toList();
     }
 
@@ -120,6 +122,19 @@ public final class ExtentTable {
     public boolean contains(ExtentName name) {
         return from(name.firstOffset(), 1).stream()
                 .anyMatch(extent -> extent.name().equals(name));
+    }
+
+    /** Like {@link #from}, with the bytes that each extent adds to {@link #remoteBytes}. A replaced batch counts only in its new extent. */
+    public List<SegmentInfo> sizes(long offset, int max) {
+        List<Row> page = rows.scan(key(offset + 1), END, max + 1);
+        List<SegmentInfo> sizes = new ArrayList<>();
+        for (int i = 0; i < Math.min(max, page.size()); i++) {
+            Extent extent = extentOf(page.get(i));
+            long next = i + 1 < page.size() ? bytesBefore(page.get(i + 1)) : head.uploadedBytes();
+            sizes.add(
+                    new SegmentInfo(extent.firstOffset(), extent.endOffset(), next - bytesBefore(page.get(i)), false));
+        }
+        return sizes;
     }
 
     /** Whether the extent holds the first offset that is neither uploaded nor deleted, and overlaps no other. */
@@ -130,9 +145,7 @@ public final class ExtentTable {
 
     public void add(Extent extent) {
         Head now = head;
-        rows.insert(
-                key(extent.endOffset()),
-                extent.encode(new Encoder().i64(now.uploadedBytes())).toArray());
+        rows.insert(key(extent.endOffset()), value(now.uploadedBytes(), extent));
         save(new Head(
                 now.evictedFrom(),
                 extent.endOffset(),
@@ -140,6 +153,34 @@ public final class ExtentTable {
                 now.expiredBytes(),
                 Math.max(now.maxTimestampMs(), extent.maxTimestampMs()),
                 extent.lastTerm()));
+    }
+
+    /**
+     * Lets an extent take over the end of a damaged one. The earlier records keep their row, so that they can be read again if the
+     * object is restored.
+     *
+     * @return false if the catalogue has no such extent that ends with those records
+     */
+    public boolean replace(ExtentName damaged, Extent extent, long logStart) {
+        byte[] value = rows.get(key(extent.endOffset()));
+        if (value == null) {
+            return false;
+        }
+        Decoder in = new Decoder(value);
+        long bytesBefore = in.i64();
+        Extent old = Extent.decode(in);
+        if (!old.name().equals(damaged)
+                || extent.firstOffset() < old.firstOffset()
+                || extent.batchBytes() > old.batchBytes()) {
+            return false;
+        }
+        if (extent.firstOffset() > old.firstOffset()) {
+            rows.insert(key(extent.firstOffset()), value(bytesBefore, old.below(extent.firstOffset())));
+            bytesBefore += old.batchBytes() - extent.batchBytes();
+        }
+        rows.put(key(extent.endOffset()), value(bytesBefore, extent));
+        save(head.withStart(head.evictedFrom(), bytesBelow(logStart)));
+        return true;
     }
 
     /** Keeps the log start in its place. Call it before the local start moves, or a reader would take the records for deleted. */
@@ -152,11 +193,14 @@ public final class ExtentTable {
     /** Moves the log start, which must not pass the local start. The extents stay until their objects are deleted. */
     public void trim(long logStart, long localStart) {
         if (remoteBytes() > 0) {
-            Row first = rows.first(key(logStart + 1), END);
-            save(head.withStart(
-                    logStart < localStart ? logStart : NOTHING_EVICTED,
-                    first == null ? head.uploadedBytes() : new Decoder(first.value()).i64()));
+            save(head.withStart(logStart < localStart ? logStart : NOTHING_EVICTED, bytesBelow(logStart)));
         }
+    }
+
+    /** The bytes of all extents that end at or below the offset. */
+    private long bytesBelow(long offset) {
+        Row first = rows.first(key(offset + 1), END);
+        return first == null ? head.uploadedBytes() : bytesBefore(first);
     }
 
     /** Drops the extents that end at or below the offset. */
@@ -164,6 +208,18 @@ public final class ExtentTable {
         if (offset > 0) {
             rows.deleteRange(EXTENTS, key(offset + 1));
         }
+    }
+
+    private static byte[] value(long bytesBefore, Extent extent) {
+        return extent.encode(new Encoder().i64(bytesBefore)).toArray();
+    }
+
+    private static long bytesBefore(Row row) {
+        return new Decoder(row.value()).i64();
+    }
+
+    private static Extent extentOf(Row row) {
+        return Extent.decode(new Decoder(row.value(), Long.BYTES));
     }
 
     private static byte[] key(long endOffset) {

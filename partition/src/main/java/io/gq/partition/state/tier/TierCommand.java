@@ -4,6 +4,7 @@ import io.gq.core.UnsupportedVersionException;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentName;
 
 /** A change to a partition's {@link ExtentTable}: a kind u8, and then its fields. */
 public sealed interface TierCommand {
@@ -16,7 +17,8 @@ public sealed interface TierCommand {
             case Uploaded.KIND -> new Uploaded(Extent.decode(in));
             case Evict.KIND -> new Evict(in.i64());
             case Deleted.KIND -> new Deleted(in.i64());
-            default -> throw new UnsupportedVersionException("tiering command " + kind + " (expected: 1 to 3)");
+            case Replaced.KIND -> new Replaced(ExtentName.decode(in), Extent.decode(in));
+            default -> throw new UnsupportedVersionException("tiering command " + kind + " (expected: 1 to 4)");
         };
     }
 
@@ -37,6 +39,19 @@ public sealed interface TierCommand {
         @Override
         public Encoder encode(Encoder out) {
             return out.u8(KIND).i64(offset);
+        }
+    }
+
+    /**
+     * Moves the last records of an extent, or all of them, to a new one. Repeating it changes nothing, and once it is rejected, it will never
+     * be accepted. Needs feature level 5.
+     */
+    record Replaced(ExtentName damaged, Extent extent) implements TierCommand {
+        private static final int KIND = 4;
+
+        @Override
+        public Encoder encode(Encoder out) {
+            return extent.encode(damaged.encode(out.u8(KIND)));
         }
     }
 

@@ -194,6 +194,23 @@ class TieredOperationsTest {
     }
 
     @Test
+    void shouldUploadAnObjectAgainThatVerifyFindsMissing() throws IOException {
+        TopicInfo topic = cluster.topics.create("repaired", 1, 1, Map.of("tiered", "true"));
+        cluster.produce("repaired", 0, RECORDS);
+        await().atMost(PATIENCE).until(() -> tier("repaired").uploadedEndOffset() > RECORDS / 2);
+        Files.delete(cluster.objects(topic).get(0));
+
+        assertThat(output(cluster.admin.run("verify", "repaired"), 1)).contains("is missing", "upload them again");
+        cluster.produce("repaired", RECORDS, RECORDS + 1); // wakes the leader before its periodic run
+
+        await().atMost(PATIENCE)
+                .until(() -> cluster.admin
+                                .run("verify", "repaired", "--read-objects")
+                                .exit()
+                        == 0);
+    }
+
+    @Test
     void shouldTierATopicThroughKafkasSettings() throws Exception {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "via-kafka");
         try (Admin kafka = Admin.create(cluster.brokers.kafkaConfig())) {

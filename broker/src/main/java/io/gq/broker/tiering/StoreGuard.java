@@ -1,0 +1,237 @@
+package io.gq.broker.tiering;
+
+import io.gq.broker.tiering.MarkerObjects.Written;
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.TieringImage;
+import io.gq.core.Feature;
+import io.gq.partition.leader.tier.StoreClaim;
+import io.gq.proto.v1.MarkerRenewal;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether this broker may change the store, by comparing the store's marker with the controller's log. A recent copy of the disks
+ * passes that comparison too, so after its start a broker is on probation. That ends when its cluster renews the marker, or when no other
+ * cluster has done so for a few intervals. Thread-safe.
+ */
+final class StoreGuard implements StoreClaim {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreGuard.class);
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
+    private static final int PROBATION_INTERVALS = 3;
+    private static final int COMPARISONS_MAX = 3;
+
+    /** How the store's marker relates to the controller's log. */
+    enum Standing {
+        CURRENT,
+        /** The latest renewal is logged, and the store has the one before it. */
+        PENDING,
+        UNMARKED,
+        /** The store has returned to an earlier state. */
+        OLDER,
+        /** The store has a renewal that this cluster has not logged. */
+        NEWER;
+
+        boolean matches() {
+            return this == CURRENT || this == PENDING;
+        }
+    }
+
+    record Comparison(TieringImage tiering, Standing standing) {}
+
+    private final MarkerObjects markers;
+    private final Supplier<ClusterImage> latestImage;
+    private final LongSupplier nanoClock;
+    private final Duration interval;
+
+    private volatile @Nullable TieringImage atStart;
+    private volatile boolean proven;
+    private volatile boolean mismatched;
+    private volatile String problem = "";
+
+    /** Only for {@link #watch}. */
+    private @Nullable Long matchingSinceNs;
+
+    /** @param latestImage waits for an image with every change that the controller has committed */
+    StoreGuard(
+            MarkerObjects markers, Supplier<ClusterImage> latestImage, LongSupplier nanoClock, Duration deletionDelay) {
+        this.markers = markers;
+        this.latestImage = latestImage;
+        this.nanoClock = nanoClock;
+        // A copy's probation should end before its first deletion is due.
+        this.interval = Duration.ofMillis(
+                Math.max(INTERVAL_MIN.toMillis(), Math.min(INTERVAL_MAX.toMillis(), deletionDelay.toMillis() / 5)));
+    }
+
+    /** How often this broker renews or checks the marker. */
+    Duration interval() {
+        return interval;
+    }
+
+    /** How long another copy of the cluster may take to renew the marker, since its settings may differ. */
+    Duration longestInterval() {
+        long loggedMs = markers.images().get().tiering().renewal().getIntervalMs();
+        return Duration.ofMillis(Math.max(interval.toMillis(), loggedMs));
+    }
+
+    /** Receives the images from the first one on that has everything which was logged before this broker started. */
+    void onImage(ClusterImage image) {
+        TieringImage first = atStart;
+        TieringImage now = image.tiering();
+        if (first == null) {
+            atStart = now;
+        } else if (!now.marker().equals(first.marker())
+                || !now.renewal().equals(first.renewal())
+                || now.adoptedMs() != first.adoptedMs()) {
+            proven = true;
+        }
+    }
+
+    boolean onProbation() {
+        return atStart == null || (!proven && markers.images().get().featureLevel() >= Feature.MARKER_RENEWAL.level());
+    }
+
+    /** Why the latest {@link #watch} found that this broker cannot change the store; empty if it found nothing. */
+    String problem() {
+        return problem;
+    }
+
+    /** Whether that problem is a marker that does not match, as opposed to a failure of the store. */
+    boolean mismatched() {
+        return mismatched;
+    }
+
+    /** Compares the marker, and records the result. Calls must not overlap. */
+    Comparison watch() throws IOException {
+        long startNs = nanoClock.getAsLong();
+        Long sinceNs = matchingSinceNs;
+        matchingSinceNs = null; // during an outage, the original could not have renewed the marker either
+        Comparison found;
+        try {
+            found = compare();
+        } catch (IOException e) {
+            problem = "The marker cannot be checked: " + e.getMessage();
+            throw e;
+        }
+        if (found.standing().matches()) {
+            matchingSinceNs = sinceNs == null ? startNs : sinceNs;
+            if (startNs - matchingSinceNs
+                    >= PROBATION_INTERVALS * longestInterval().toNanos()) {
+                proven = true;
+            }
+            clear();
+        } else {
+            String cause = "Nothing is uploaded, evicted or deleted, because " + describe(found) + ".";
+            if (!cause.equals(problem)) {
+                LOG.warn("tiering is suspended cause=\"{}\"", cause);
+            }
+            problem = cause;
+            mismatched = true;
+        }
+        return found;
+    }
+
+    /** Also for a cluster that no longer has a marker. */
+    void clear() {
+        if (mismatched) {
+            LOG.info("tiering is no longer suspended");
+        }
+        mismatched = false;
+        problem = "";
+    }
+
+    @Override
+    public void check() throws IOException {
+        boolean waits = onProbation();
+        Comparison found = compare();
+        if (!found.standing().matches()) {
+            throw new IOException(describe(found));
+        }
+        if (waits) {
+            throw new IOException("broker " + markers.node()
+                    + " has just started, and waits to see whether another copy of the cluster uses the store");
+        }
+    }
+
+    /** Fails unless this is the cluster's store, in whichever state. That is enough for reading. */
+    void checkMarked() throws IOException {
+        TieringImage tiering = markers.images().get().tiering();
+        if (tiering.marker().isEmpty() || !markers.exists(tiering.marker())) {
+            throw new IOException(describe(new Comparison(tiering, Standing.UNMARKED)));
+        }
+    }
+
+    @Override
+    public long adoptedMs() {
+        return markers.images().get().tiering().adoptedMs();
+    }
+
+    /** A mismatch counts only if the controller has logged nothing that explains it. */
+    Comparison compare() throws IOException {
+        TieringImage tiering = markers.images().get().tiering();
+        for (int i = 0; i < COMPARISONS_MAX; i++) {
+            Standing standing = standing(tiering.marker(), tiering.renewal());
+            TieringImage latest = standing == Standing.NEWER
+                    ? confirmed()
+                    : markers.images().get().tiering();
+            if (standing.matches() || latest.equals(tiering)) {
+                return new Comparison(tiering, standing);
+            }
+            tiering = latest;
+        }
+        throw new IOException("the marker was renewed faster than broker " + markers.node() + " could read it");
+    }
+
+    private TieringImage confirmed() throws IOException {
+        try {
+            return latestImage.get().tiering();
+        } catch (RuntimeException e) {
+            throw new IOException("the controller has not confirmed the latest renewal of the marker: " + e, e);
+        }
+    }
+
+    private Standing standing(String marker, MarkerRenewal logged) throws IOException {
+        if (marker.isEmpty() || !markers.exists(marker)) {
+            return Standing.UNMARKED;
+        }
+        long generation = logged.getGeneration();
+        Written stored = markers.read(marker, generation);
+        if (markers.read(marker, generation + 1).generation() > generation) {
+            return Standing.NEWER;
+        }
+        if (stored.generation() >= generation) {
+            return stored.equals(new Written(generation, logged.getToken())) ? Standing.CURRENT : Standing.NEWER;
+        }
+        Written before = markers.read(marker, generation - 1);
+        if (before.equals(new Written(generation - 1, logged.getPreviousToken()))) {
+            return Standing.PENDING;
+        }
+        return before.generation() < generation - 1 ? Standing.OLDER : Standing.NEWER;
+    }
+
+    private String describe(Comparison found) {
+        String marker = found.tiering().marker();
+        if (marker.isEmpty()) {
+            return "the controller has not marked the store yet";
+        }
+        String location = markers.locationOf(marker);
+        return switch (found.standing()) {
+            case CURRENT, PENDING -> "the marker " + location + " is current";
+            case UNMARKED ->
+                "broker " + markers.node() + " does not find the cluster's marker " + location
+                        + "; check that its tiering.location is mounted, and is the same on all brokers";
+            case OLDER ->
+                "the marker " + location + " is outdated, so the store is an earlier copy; correct the tiering.location"
+                        + " of broker " + markers.node() + ", or run gq-admin adopt-store to continue with this copy";
+            case NEWER ->
+                "the marker " + location + " was renewed without this cluster, so its disks are an earlier copy;"
+                        + " stop it, or run gq-admin adopt-store if it is meant to replace the original";
+        };
+    }
+}

@@ -1,0 +1,356 @@
+package io.gq.broker.tiering;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.Decision;
+import io.gq.controller.topic.TieringControl;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.NodeId;
+import io.gq.core.TopicId;
+import io.gq.partition.tier.PartitionObjects;
+import io.gq.partition.tier.TierMetrics;
+import io.gq.proto.v1.AdoptStoreRequest;
+import io.gq.proto.v1.ChangeTiering;
+import io.gq.proto.v1.StoreStatus;
+import io.gq.testing.ManualClock;
+import io.gq.testing.MemoryObjectStore;
+import io.gq.testing.MemoryObjectStore.Operation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Copies of a cluster and of its store. Each cluster is one broker with its own controller's log. */
+class MarkerRenewalTest {
+
+    private static final Duration DELAY = Duration.ofMinutes(10);
+    private static final NodeId NODE = new NodeId(1);
+    private static final TopicId TOPIC = new TopicId(new UUID(1, 1));
+    private static final String OBJECT = PartitionObjects.prefixOf(TOPIC) + "0/a";
+
+    private final ManualClock clock = new ManualClock();
+    private final MemoryObjectStore bucket = new MemoryObjectStore();
+    private final AtomicLong ids = new AtomicLong();
+    private final Cluster original = new Cluster(founded(Feature.LEVEL_KNOWN), DELAY);
+
+    /** The store's objects have the real time, so this is how long ago they were written. */
+    private Duration quiet = Duration.ofMinutes(1);
+
+    private static ClusterImage founded(int level) {
+        return ClusterImage.EMPTY
+                .change(0)
+                .clusterId("cluster")
+                .featureLevel(level)
+                .topic(StoreKeeperTest.topic(TOPIC))
+                .build();
+    }
+
+    private final class Cluster {
+        ClusterImage image;
+        final StoreGuard guard;
+        final ClusterStore store;
+        final StoreKeeper keeper;
+        final MarkerRenewer renewer;
+        final StoreAdopter adopter;
+
+        Cluster(ClusterImage disks, Duration deletionDelay) {
+            image = disks;
+            MarkerObjects markers = new MarkerObjects(bucket, NODE, () -> image);
+            guard = new StoreGuard(markers, () -> image, MarkerRenewalTest.this::nowNs, deletionDelay);
+            guard.onImage(disks);
+            store = new ClusterStore(markers, guard);
+            var env = new StoreKeeper.Environment(
+                    () -> image,
+                    this::commit,
+                    MarkerRenewalTest.this::nextId,
+                    MarkerRenewalTest.this::nowNs,
+                    deletionDelay,
+                    TierMetrics.NONE);
+            keeper = new StoreKeeper(store, env);
+            renewer = new MarkerRenewer(markers, guard, env);
+            adopter = new StoreAdopter(
+                    markers,
+                    guard,
+                    new StoreAdopter.Environment(
+                            () -> image,
+                            change -> CompletableFuture.runAsync(() -> commit(change), Runnable::run),
+                            MarkerRenewalTest.this::nextId,
+                            () -> Instant.now().plus(quiet)));
+        }
+
+        void commit(ChangeTiering change) {
+            Decision decision = TieringControl.decide(image, change, 7);
+            assertThat(decision.error()).isNull();
+            image = decision.image();
+            guard.onImage(image);
+        }
+
+        Cluster copy() {
+            return new Cluster(image, DELAY);
+        }
+
+        void upload() throws IOException {
+            store.put(OBJECT, ByteBuffer.allocate(1));
+        }
+
+        StoreStatus adopt(AdoptStoreRequest.Builder request) {
+            return adopter.run(request.build()).join().getStore();
+        }
+    }
+
+    private long nowNs() {
+        return clock.millis() * 1_000_000;
+    }
+
+    private UUID nextId() {
+        return new UUID(0, ids.incrementAndGet());
+    }
+
+    private void run(int seconds, Cluster... clusters) {
+        for (int i = 0; i < seconds; i++) {
+            clock.advance(Duration.ofSeconds(1));
+            for (Cluster cluster : clusters) {
+                cluster.keeper.run();
+                cluster.renewer.run(true);
+            }
+        }
+    }
+
+    private Map<String, ByteBuffer> contents() throws IOException {
+        Map<String, ByteBuffer> contents = new TreeMap<>();
+        for (String name : bucket.names()) {
+            contents.put(name, ByteBuffer.wrap(bucket.get(name).orElseThrow()));
+        }
+        return contents;
+    }
+
+    private void restore(Map<String, ByteBuffer> contents) throws IOException {
+        for (String name : bucket.names()) {
+            bucket.delete(name);
+        }
+        for (var object : contents.entrySet()) {
+            bucket.put(object.getKey(), object.getValue());
+        }
+    }
+
+    private void failWrites(boolean failing) {
+        bucket.intercept(new MemoryObjectStore.Interceptor() {
+            @Override
+            public void before(Operation operation, String name) throws IOException {
+                if (failing && operation == Operation.PUT) {
+                    throw new IOException("the store is down");
+                }
+            }
+        });
+    }
+
+    private void assertChangesNothing(Cluster cluster, String cause) throws IOException {
+        Map<String, ByteBuffer> before = contents();
+        run(100, cluster);
+        assertThatThrownBy(cluster::upload).hasMessageContaining(cause);
+        assertThatThrownBy(() -> cluster.store.delete(OBJECT)).hasMessageContaining(cause);
+        assertThat(cluster.guard.mismatched()).isTrue();
+        assertThat(cluster.guard.problem()).contains(cause);
+        assertThat(contents()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20, 70, 80, 90, 500})
+    void shouldChangeNothingFromACopyThatStartsLater(int seconds) throws IOException {
+        run(5, original);
+        original.upload();
+        ClusterImage snapshot = original.image;
+        run(seconds, original);
+        Cluster copy = new Cluster(snapshot, DELAY);
+
+        assertChangesNothing(copy, "its disks are an earlier copy");
+        assertThat(copy.store.get(OBJECT)).as("it still reads").isPresent();
+        original.upload();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 600})
+    void shouldNotLetACopyThatStartsImmediatelyLockTheOriginalOut(int deletionDelayS) throws IOException {
+        run(1, original);
+        original.upload();
+        Cluster copy = new Cluster(original.image, Duration.ofSeconds(deletionDelayS));
+        copy.image = copy.image
+                .change(0)
+                .deleteTopic(TOPIC)
+                .confirmDeletion(TOPIC, NODE)
+                .build();
+
+        assertThatThrownBy(copy::upload).hasMessageContaining("has just started");
+        run(700, copy, original);
+
+        assertThat(original.store.get(OBJECT)).isPresent();
+        original.upload();
+        assertChangesNothing(copy, "its disks are an earlier copy");
+    }
+
+    @Test
+    void shouldLetOnlyOneOfTwoCopiesThatStartTogetherContinue() throws IOException {
+        run(5, original);
+        Cluster first = original.copy();
+        Cluster second = original.copy();
+
+        run(40, first, second);
+
+        first.upload();
+        assertChangesNothing(second, "its disks are an earlier copy");
+    }
+
+    @Test
+    void shouldChangeNothingFromACopyThatPredatesTheMarker() throws IOException {
+        Cluster copy = original.copy();
+        run(1, original);
+        original.upload();
+        Map<String, ByteBuffer> before = contents();
+
+        run(100, copy);
+        assertThat(contents()).isEqualTo(before);
+
+        copy.adopt(AdoptStoreRequest.newBuilder());
+        copy.upload();
+        assertThatThrownBy(original::upload).hasMessageContaining("does not find the cluster's marker");
+    }
+
+    @Test
+    void shouldResumeAfterACrashBetweenTheEntryAndTheWrite() throws IOException {
+        run(5, original);
+        failWrites(true);
+        run(100, original);
+        assertThat(original.image.tiering().renewal().getGeneration()).isEqualTo(2);
+        failWrites(false);
+        original.upload();
+
+        Cluster restarted = original.copy();
+        run(32, restarted);
+
+        restarted.upload();
+        assertThat(restarted.guard.compare().standing()).isEqualTo(StoreGuard.Standing.CURRENT);
+    }
+
+    @Test
+    void shouldSurviveTheLateWriteOfAReplacedLeader() throws IOException {
+        run(5, original);
+        var late = original.image.tiering();
+        for (int i = 0; i < 20; i++) {
+            run(10, original);
+            original.store.markers().write(late.marker(), late.renewal());
+            original.upload();
+        }
+    }
+
+    @Test
+    void shouldNotTakeLaggingMetadataForACopy() throws IOException {
+        run(5, original);
+        ClusterImage lagging = original.image;
+        run(20, original);
+        StoreGuard follower =
+                new StoreGuard(new MarkerObjects(bucket, NODE, () -> lagging), () -> original.image, () -> 0, DELAY);
+
+        assertThat(follower.compare().standing()).isEqualTo(StoreGuard.Standing.CURRENT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20, 80, 90, 500})
+    void shouldChangeNothingInAStoreThatReturnedToAnEarlierStateUntilItIsAdopted(int seconds) throws IOException {
+        run(25, original);
+        Map<String, ByteBuffer> earlier = contents();
+        run(seconds, original);
+        restore(earlier);
+        assertChangesNothing(original, "the store is an earlier copy");
+
+        assertThat(original.adopt(AdoptStoreRequest.newBuilder()).getState()).isEqualTo("older");
+
+        run(100, original);
+        original.upload();
+        assertThat(original.guard.mismatched()).isFalse();
+    }
+
+    @Test
+    void shouldAdoptAnEmptyStoreAndThenRejectTheLostOne() throws IOException {
+        run(25, original);
+        Map<String, ByteBuffer> lost = contents();
+        restore(Map.of());
+        assertChangesNothing(original, "does not find the cluster's marker");
+
+        assertThat(original.adopt(AdoptStoreRequest.newBuilder()).getState()).isEqualTo("unmarked");
+        run(1, original);
+        original.upload();
+
+        restore(lost);
+        assertChangesNothing(original, "adopt-store");
+    }
+
+    @Test
+    void shouldLetACopyAdoptTheStoreOnlyAsPlannedAndOnceTheOriginalHasStopped() throws IOException {
+        run(5, original);
+        Cluster copy = original.copy();
+        run(50, original, copy);
+        AdoptStoreRequest.Builder dryRun = AdoptStoreRequest.newBuilder().setValidateOnly(true);
+        quiet = Duration.ZERO;
+        assertThatThrownBy(() -> copy.adopt(dryRun)).hasMessageContaining("another copy of the cluster may still use");
+
+        quiet = Duration.ofMinutes(1);
+        StoreStatus plan = copy.adopt(dryRun);
+        assertThat(plan.getState()).isEqualTo("newer");
+        assertThatThrownBy(() -> copy.adopt(AdoptStoreRequest.newBuilder()
+                        .setApproved(plan.toBuilder().setState("older"))))
+                .hasMessageContaining("Nothing was changed");
+        assertChangesNothing(copy, "its disks are an earlier copy");
+
+        for (int repeated = 0; repeated < 2; repeated++) {
+            copy.adopt(AdoptStoreRequest.newBuilder().setApproved(plan));
+        }
+        run(1, copy);
+        copy.upload();
+        assertThat(copy.guard.adoptedMs()).isPositive();
+        assertChangesNothing(original, "its disks are an earlier copy");
+    }
+
+    @Test
+    void shouldDeleteTheRenewalsWithTheLastTopic() {
+        run(100, original);
+        original.image = original.image
+                .change(0)
+                .deleteTopic(TOPIC)
+                .confirmDeletion(TOPIC, NODE)
+                .build();
+
+        run(602, original);
+
+        assertThat(bucket.names()).isEmpty();
+    }
+
+    @Test
+    void shouldRenewOnlyOnceTheUpgradeIsFinalizedAndThenStopAnEarlierCopy() throws IOException {
+        Cluster upgraded = new Cluster(founded(Feature.MARKER_RENEWAL.level() - 1), DELAY);
+        run(50, upgraded);
+        Cluster copy = upgraded.copy();
+        copy.upload();
+        assertThat(bucket.names()).hasSize(2);
+        assertThatThrownBy(() -> upgraded.adopt(AdoptStoreRequest.newBuilder()))
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UPGRADE_UNFINISHED));
+
+        upgraded.image =
+                upgraded.image.change(0).featureLevel(Feature.LEVEL_KNOWN).build();
+        run(10, upgraded);
+
+        assertChangesNothing(copy, "its disks are an earlier copy");
+    }
+}
