@@ -15,10 +15,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,9 @@ final class LeaseCall {
 
     /** Wake-ups since the call was last idle; positive while a round is running. */
     private final AtomicInteger wakeUps = new AtomicInteger();
+
+    /** The partitions whose latest attempt failed at stored records, such as those of a missing object. */
+    private final Map<QueueLeader, BrokerException> unreadable = Collections.synchronizedMap(new LinkedHashMap<>());
 
     private volatile boolean expired;
     private volatile @Nullable QueueLeader lastTried;
@@ -77,7 +83,7 @@ final class LeaseCall {
     void expire(Scheduler scheduler) {
         expired = true;
         if (wakeUps.get() == 0) {
-            response.complete(Lease.EMPTY);
+            endEmpty();
         } else {
             onDone(scheduler.after(GRACE, this::endInDoubt)::cancel);
         }
@@ -128,7 +134,7 @@ final class LeaseCall {
         if (!remaining.hasNext()) {
             boolean idle = wakeUps.compareAndSet(seen, 0);
             if (expired) {
-                response.complete(Lease.EMPTY);
+                endEmpty();
             } else if (!idle) {
                 round();
             }
@@ -137,7 +143,13 @@ final class LeaseCall {
         Candidate partition = remaining.next();
         lastTried = partition.leader();
         CompletableFuture<?> unused = partition.leader().lease(request).whenComplete((leased, failure) -> {
-            if (failure != null && ErrorMapping.toBrokerException(failure).code() == ErrorCode.OUTCOME_UNKNOWN) {
+            BrokerException cause = failure == null ? null : ErrorMapping.toBrokerException(failure);
+            if (cause != null && cause.code() == ErrorCode.STORAGE_ERROR) {
+                unreadable.put(partition.leader(), cause);
+            } else {
+                unreadable.remove(partition.leader());
+            }
+            if (cause != null && cause.code() == ErrorCode.OUTCOME_UNKNOWN) {
                 endInDoubt();
             } else if (leased == null || leased.isEmpty()) { // another worker was faster, or the leader changed
                 tryNext(remaining, seen);
@@ -145,6 +157,18 @@ final class LeaseCall {
                 respond(partition, leased);
             }
         });
+    }
+
+    /** An empty response would look like an empty queue. */
+    private void endEmpty() {
+        forEachUnreadable((partition, cause) -> response.completeExceptionally(cause));
+        response.complete(Lease.EMPTY);
+    }
+
+    void forEachUnreadable(BiConsumer<QueueLeader, BrokerException> action) {
+        Map<QueueLeader, BrokerException> copy = new LinkedHashMap<>();
+        unreadable.forEach(copy::put);
+        copy.forEach(action);
     }
 
     /** A lease may yet commit, even under the next leader. A caller that has numbered its request can have it released there. */

@@ -89,6 +89,7 @@ public final class ShareDelivery {
         CompletableFuture<?> unused = leasing.whenComplete((lease, failure) -> {
             // The call fails if all partitions have moved, which the member's next fetch reports for each.
             if (failure != null || lease.records().isEmpty()) {
+                call.forEachUnreadable((leader, cause) -> failures.put(partitionOf(leader, served), cause));
                 response.complete(new Acquired(Map.of(), failures));
             } else if (!response.complete(
                     new Acquired(Map.of(partitionOf(call.grantor(), served), lease.records()), failures))) {

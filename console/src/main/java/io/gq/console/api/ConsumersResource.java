@@ -35,7 +35,12 @@ record ConsumersResource(Cluster cluster, Membership membership, Logs logs, Reco
             @Nullable String start) {}
 
     private record Polled(
-            List<GroupPoll.Item> items, String cursor, boolean committed, int partitions, long undecodableBatches) {}
+            List<GroupPoll.Item> items,
+            String cursor,
+            boolean committed,
+            int partitions,
+            long undecodableBatches,
+            List<GroupPoll.ReadError> readErrors) {}
 
     private record Leave(@Nullable String member, @Nullable String cursor) {}
 
@@ -75,7 +80,8 @@ record ConsumersResource(Cluster cluster, Membership membership, Logs logs, Reco
                         Base64.getUrlEncoder().withoutPadding().encodeToString(Json.write(found.member())),
                         found.committed(),
                         found.partitions(),
-                        found.undecodableBatches()));
+                        found.undecodableBatches(),
+                        found.readErrors()));
     }
 
     private CompletableFuture<?> leave(Request request) {

@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Deadline;
+import io.gq.console.http.Failures;
+import io.gq.console.http.Problem;
 import io.gq.console.http.Request;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,15 +40,25 @@ final class GroupPoll {
             @Nullable Bytes value,
             List<RecordView.Header> headers) {}
 
+    record ReadError(String topic, int partition, Problem error) {}
+
     /** @param member with the progress that the items stand for */
     record Result(
-            List<Item> items, Membership.Member member, boolean committed, int partitions, long undecodableBatches) {}
+            List<Item> items,
+            Membership.Member member,
+            boolean committed,
+            int partitions,
+            long undecodableBatches,
+            List<ReadError> readErrors) {}
 
     private final ConsumersResource resource;
     private final Request request;
     private final Query query;
     private final Deadline deadline;
     private final List<Item> items = new ArrayList<>();
+    /** The partitions whose stored records the latest attempt could not read. */
+    private final Map<TopicPartition, BrokerException> unreadable = new LinkedHashMap<>();
+
     private Membership.Member member;
     private boolean committed = true;
     private int partitions;
@@ -61,8 +74,19 @@ final class GroupPoll {
     }
 
     CompletableFuture<Result> run() {
-        return Async.repeat(this::attempt)
-                .thenApply(done -> new Result(items, member, committed, partitions, undecodableBatches));
+        return Async.repeat(this::attempt).thenApply(done -> result());
+    }
+
+    /** An empty response would look like the end of the log. Progress over offsets without records is returned first. */
+    private Result result() {
+        List<ReadError> errors = new ArrayList<>();
+        unreadable.forEach((partition, failure) -> {
+            if (items.isEmpty() && member.progress().isEmpty()) {
+                throw failure;
+            }
+            errors.add(new ReadError(partition.topic(), partition.partition(), Problem.of(failure)));
+        });
+        return new Result(items, member, committed, partitions, undecodableBatches, errors);
     }
 
     /** Returns whether to try again. Progress over offsets that hold no record is committed by the next attempt. */
@@ -70,6 +94,7 @@ final class GroupPoll {
         return resource.membership()
                 .sync(request.principal(), member, query.topics(), query.sessionMs())
                 .thenCompose(assignment -> {
+                    unreadable.clear();
                     committed &= assignment.committed();
                     partitions = assignment.partitions().size();
                     member = new Membership.Member(member.group(), member.id(), assignment.epoch(), new ArrayList<>());
@@ -102,9 +127,19 @@ final class GroupPoll {
             Logs.Log log = logs.get(new TopicPartition(partition.topic(), partition.partition()));
             return (log == null
                             ? CompletableFuture.<Void>completedFuture(null)
-                            : Async.orDuringOutage(read(partition, log), null))
+                            : read(partition, log).exceptionallyCompose(failure -> skip(log, failure)))
                     .thenApply(done -> rest.hasNext());
         });
+    }
+
+    /** The other partitions are still read. A failover ends by itself, but a missing object or store does not. */
+    private CompletableFuture<Void> skip(Logs.Log log, Throwable failure) {
+        Failures.tolerateOutage(failure);
+        BrokerException cause = Failures.cause(failure);
+        if (cause.code() == ErrorCode.STORAGE_ERROR || (cause.code() == ErrorCode.NOT_READY && log.remoteBytes() > 0)) {
+            unreadable.put(new TopicPartition(log.topic(), log.partition()), cause);
+        }
+        return completedFuture(null);
     }
 
     private CompletableFuture<Void> read(Membership.Owned partition, Logs.Log log) {

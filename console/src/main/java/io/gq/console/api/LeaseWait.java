@@ -47,6 +47,9 @@ final class LeaseWait {
     private volatile boolean responded;
     private volatile @Nullable Throwable outage;
 
+    /** By leader, the stored records that its latest poll could not read. An empty response would hide them. */
+    private final Map<NodeId, Throwable> unreadable = new ConcurrentHashMap<>();
+
     private record Leader(NodeId node, List<Integer> partitions) {}
 
     LeaseWait(Cluster cluster, Leases leases, Principal principal, QueueService.Queue queue, Leases.Poll wanted) {
@@ -115,6 +118,7 @@ final class LeaseWait {
                 }));
             }
         } else if (calls.isEmpty() && responded) {
+            unreadable.values().forEach(result::completeExceptionally);
             result.complete(List.of());
         } else if (calls.isEmpty()) {
             result.completeExceptionally(requireNonNullElse(outage, Cluster.noLeader(queue.topic(), 0)));
@@ -140,7 +144,11 @@ final class LeaseWait {
                                 wanted.types()))
                 .handle((items, failure) -> {
                     calls.remove(leader.node());
+                    unreadable.remove(leader.node());
                     if (failure != null) {
+                        if (Failures.cause(failure).code() == ErrorCode.STORAGE_ERROR) {
+                            unreadable.put(leader.node(), failure);
+                        }
                         // A leader that has not been upgraded must not block the others.
                         if (!Failures.isOutage(failure)) {
                             Failures.tolerate(failure, ErrorCode.UNSUPPORTED_VERSION);
