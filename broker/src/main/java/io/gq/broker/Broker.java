@@ -150,8 +150,8 @@ public final class Broker implements AutoCloseable {
         NodeHost host = disk.openGroups(state, proposals, cluster::snapshots, cluster.clients(), tiers.storage());
 
         // 4. The services and their listeners. The other brokers need gRPC to form a cluster with this one.
-        NodeServices services =
-                new NodeServices(runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, security);
+        NodeServices services = new NodeServices(
+                runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, security, tiers);
         nodeServices = services;
         NodeKafka.frontDoor(runtime, state, services).ifPresent(doors::open);
         NodeApi api = new NodeApi(runtime, state, disk.guard(), services, services.security());

@@ -56,6 +56,7 @@ import io.gq.broker.service.PartitionStorageService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
 import io.gq.broker.service.RunMode;
+import io.gq.broker.tiering.NodeTiering;
 import io.gq.broker.transactions.NodeTransactions;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.security.Authorizer;
@@ -91,6 +92,7 @@ final class NodeServices {
     private final NodeMaintenance maintenance;
     private final ControllerProposals proposals;
     private final KnownRoster roster;
+    private final NodeTiering tiering;
 
     private final Router router;
     private final DiskRoom room;
@@ -116,7 +118,9 @@ final class NodeServices {
             PeerClients clients,
             KnownRoster roster,
             ControllerProposals proposals,
-            NodeSecurity nodeSecurity) {
+            NodeSecurity nodeSecurity,
+            NodeTiering tiering) {
+        this.tiering = tiering;
         Authorizer authorizer = nodeSecurity.authorizer();
         this.runtime = runtime;
         this.config = runtime.config();
@@ -319,7 +323,9 @@ final class NodeServices {
                         level -> {
                             storage.directory().raiseFeatureLevel(level);
                             state.images().accepted(level);
-                        }));
+                        }),
+                tiering.adopter(change ->
+                        changes.propose(proposals.changeTiering(state.images().image(), change))));
     }
 
     private PartitionRecovery.Replicated controllerGroup() {

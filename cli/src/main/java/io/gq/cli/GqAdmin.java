@@ -3,6 +3,7 @@ package io.gq.cli;
 import io.gq.cli.activity.AuditCommand;
 import io.gq.cli.activity.ListConnectionsCommand;
 import io.gq.cli.backup.BackupCommand;
+import io.gq.cli.cluster.AdoptStoreCommand;
 import io.gq.cli.cluster.BalanceLeadersCommand;
 import io.gq.cli.cluster.DescribeClusterCommand;
 import io.gq.cli.cluster.FinalizeUpgradeCommand;
@@ -206,6 +207,7 @@ public final class GqAdmin {
                 .add(ImportKafkaCommand.class)
                 .add(PromoteCommand.class)
                 .add(FinalizeUpgradeCommand.class)
+                .add(AdoptStoreCommand.class)
                 .add(ProfileCommand.class)
                 .add(GenerateCompletion.class);
     }

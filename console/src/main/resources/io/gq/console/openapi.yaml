@@ -1832,6 +1832,18 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/RecoveryPlan"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /adopt-store:
+    post:
+      operationId: adoptStore
+      tags: [Cluster]
+      summary: Make the object store the cluster's current one, which deletes the objects that the cluster does not know
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/StoreAdoption"}}}
+      responses:
+        "200":
+          description: The store as it was before the adoption
+          content: {application/json: {schema: {$ref: "#/components/schemas/TieringStore"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /finalize-upgrade:
     post:
       operationId: finalizeUpgrade
@@ -3108,13 +3120,23 @@ components:
         start: {type: string, enum: [earliest, latest], description: For partitions without a committed offset. The default is earliest.}
     Polled:
       type: object
-      required: [items, cursor, committed, partitions, undecodable_batches]
+      required: [items, cursor, committed, partitions, undecodable_batches, read_errors]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/ConsumedRecord"}}
         cursor: {type: string}
         committed: {type: boolean, description: "False if the cursor was rejected, because the member had lost a partition. Those records are delivered again."}
         partitions: {type: integer, description: How many are assigned to the member.}
         undecodable_batches: {type: integer, format: int64, description: "Batches that were skipped, because their producer encoded them incorrectly."}
+        read_errors:
+          type: array
+          description: The partitions whose stored records cannot be read, such as at a missing object. A poll without items fails with that error instead.
+          items:
+            type: object
+            required: [topic, partition, error]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              error: {$ref: "#/components/schemas/Problem"}
     ConsumedRecord:
       type: object
       required: [topic, partition, offset, timestamp_ms, headers]
@@ -3498,6 +3520,18 @@ components:
         broker: {type: integer}
         last_term: {type: integer, format: int64}
         last_index: {type: integer, format: int64}
+    StoreAdoption:
+      type: object
+      description: If approved has the result of a dry run, the request is rejected for another store or state.
+      properties:
+        dry_run: {type: boolean}
+        approved: {$ref: "#/components/schemas/TieringStore"}
+    TieringStore:
+      type: object
+      required: [location, state]
+      properties:
+        location: {type: string}
+        state: {type: string, enum: [current, unmarked, older, newer], description: Its marker compared with the cluster's.}
     Finalization:
       type: object
       properties:

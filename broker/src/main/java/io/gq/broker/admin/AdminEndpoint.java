@@ -4,6 +4,7 @@ import io.gq.broker.grpc.Answers;
 import io.gq.broker.grpc.Connection;
 import io.gq.broker.grpc.Requests;
 import io.gq.broker.grpc.Responses;
+import io.gq.broker.tiering.StoreAdopter;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
@@ -18,6 +19,8 @@ import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.AddPartitionsRequest;
 import io.gq.proto.v1.AddPartitionsResponse;
 import io.gq.proto.v1.AdminGrpc;
+import io.gq.proto.v1.AdoptStoreRequest;
+import io.gq.proto.v1.AdoptStoreResponse;
 import io.gq.proto.v1.AlterTopicRequest;
 import io.gq.proto.v1.AlterTopicResponse;
 import io.gq.proto.v1.BalanceLeadersRequest;
@@ -59,6 +62,7 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
     private final PartitionRecovery recovery;
     private final PartitionVerification verification;
     private final UpgradeFinalization upgrade;
+    private final StoreAdopter store;
     private final Authorizer authorizer;
     private final Executor executor;
 
@@ -72,6 +76,7 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
         this.recovery = operators.recovery();
         this.verification = operators.verification();
         this.upgrade = operators.upgrade();
+        this.store = operators.store();
         this.executor = executor;
     }
 
@@ -204,5 +209,10 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
     @Override
     public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> out) {
         Answers.respondOn(executor, out, () -> upgrade.run(request));
+    }
+
+    @Override
+    public void adoptStore(AdoptStoreRequest request, StreamObserver<AdoptStoreResponse> out) {
+        Answers.respondOn(executor, out, () -> store.run(request));
     }
 }

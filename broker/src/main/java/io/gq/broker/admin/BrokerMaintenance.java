@@ -7,6 +7,7 @@ import io.gq.core.doctor.ReplicaDigests;
 import io.gq.core.security.Authorizer;
 import io.gq.core.service.MaintenanceService;
 import io.gq.core.service.Principal;
+import io.gq.proto.v1.AdoptStoreRequest;
 import io.gq.proto.v1.FinalizeUpgradeRequest;
 import io.gq.proto.v1.InspectBrokerResponse;
 import io.gq.proto.v1.ObjectCheck;
@@ -165,6 +166,18 @@ public record BrokerMaintenance(
                     }
                     return new Upgrade(response.getFeatureLevel(), response.getKnownLevel());
                 });
+    }
+
+    @Override
+    public CompletableFuture<Store> adoptStore(Principal principal, boolean dryRun, @Nullable Store approved) {
+        new OperatorAccess(authorizer).change(dryRun ? principal.inDryRun() : principal);
+        AdoptStoreRequest.Builder request = AdoptStoreRequest.newBuilder().setValidateOnly(dryRun);
+        if (approved != null) {
+            request.getApprovedBuilder().setLocation(approved.location()).setState(approved.state());
+        }
+        return run(() -> operators.store().run(request.build()))
+                .thenApply(response -> new Store(
+                        response.getStore().getLocation(), response.getStore().getState()));
     }
 
     private <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> call) {

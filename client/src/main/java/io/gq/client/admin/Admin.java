@@ -11,6 +11,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AddPartitionsRequest;
 import io.gq.proto.v1.AdminGrpc;
+import io.gq.proto.v1.AdoptStoreRequest;
 import io.gq.proto.v1.AlterConfigRequest;
 import io.gq.proto.v1.AlterTopicRequest;
 import io.gq.proto.v1.BalanceLeadersRequest;
@@ -27,6 +28,7 @@ import io.gq.proto.v1.DescribeTopicResponse;
 import io.gq.proto.v1.FinalizeUpgradeRequest;
 import io.gq.proto.v1.ListTopicsRequest;
 import io.gq.proto.v1.RecoverPartitionRequest;
+import io.gq.proto.v1.StoreStatus;
 import io.gq.proto.v1.TransferLeaderRequest;
 import io.gq.proto.v1.TrustedReplica;
 import io.gq.proto.v1.VerifyPartitionRequest;
@@ -312,6 +314,33 @@ public final class Admin implements AutoCloseable {
                 FinalizeUpgradeRequest.newBuilder()
                         .setValidateOnly(validateOnly)
                         .build()));
+    }
+
+    /** Reports the object store that {@link #adoptStore} would adopt, and fails as that would, without changing anything. */
+    public TieringStore planStoreAdoption() {
+        return adoption(AdoptStoreRequest.newBuilder().setValidateOnly(true));
+    }
+
+    /**
+     * Makes the object store the cluster's current one, after a deliberate return to copied disks or to a copy of the store. The
+     * partitions then delete the objects that they do not know. The call is idempotent.
+     *
+     * @param approved from {@link #planStoreAdoption}
+     * @return the store as it was before the adoption
+     * @throws GqException INVALID_REQUEST if the store no longer is as approved. While another copy of the cluster uses the store, the
+     *     call waits until its timeout and then fails
+     */
+    public TieringStore adoptStore(TieringStore approved) {
+        return adoption(AdoptStoreRequest.newBuilder()
+                .setApproved(StoreStatus.newBuilder()
+                        .setLocation(approved.location())
+                        .setState(approved.state())));
+    }
+
+    private TieringStore adoption(AdoptStoreRequest.Builder request) {
+        StoreStatus store =
+                plain(AdminGrpc.getAdoptStoreMethod(), request.build()).getStore();
+        return new TieringStore(store.getLocation(), store.getState());
     }
 
     /** Returns the operations on content routes, with this client's timeout. */

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies stored data, recovers partitions without a quorum, and finalizes upgrades. */
+/** Verifies stored data, recovers partitions without a quorum, finalizes upgrades, and adopts the object store. */
 record MaintenanceResource(Cluster cluster, Operations operations) {
 
     private record Verification(@Nullable List<String> topics, boolean readObjects) {}
@@ -34,7 +34,10 @@ record MaintenanceResource(Cluster cluster, Operations operations) {
 
     private record Finalization(boolean dryRun) {}
 
+    private record Adoption(boolean dryRun, MaintenanceService.@Nullable Store approved) {}
+
     void register(Routes routes) {
+        routes.change("POST", "/adopt-store", this::adoptStore);
         routes.change("POST", "/verify", this::verify);
         routes.change("POST", "/topics/{topic}/partitions/{partition}/recover", this::recover);
         routes.change(
@@ -48,6 +51,16 @@ record MaintenanceResource(Cluster cluster, Operations operations) {
 
     private MaintenanceService service() {
         return cluster.backend().maintenance();
+    }
+
+    private CompletableFuture<MaintenanceService.Store> adoptStore(Request request) {
+        Adoption body = request.body(Adoption.class);
+        MaintenanceService.Store approved = body.approved();
+        if (approved != null) {
+            Inputs.required("approved.location", approved.location());
+            Inputs.required("approved.state", approved.state());
+        }
+        return service().adoptStore(request.principal(), body.dryRun(), approved);
     }
 
     /** One partition at a time, because every replica reads all of its data. */

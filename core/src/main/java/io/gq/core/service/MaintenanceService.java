@@ -30,6 +30,17 @@ public interface MaintenanceService {
     /** Raises the feature level. A dry run fails like the real one. Safe to retry. */
     CompletableFuture<Upgrade> finalizeUpgrade(Principal principal, boolean dryRun);
 
+    /**
+     * Makes this broker's object store the cluster's current one, and returns its state before that. A dry run fails like the real one.
+     * Safe to retry.
+     *
+     * @param approved the result of a dry run, or null to adopt the store in any state
+     */
+    CompletableFuture<Store> adoptStore(Principal principal, boolean dryRun, @Nullable Store approved);
+
+    /** @param state its marker compared with the cluster's: current, unmarked, older or newer */
+    record Store(String location, String state) {}
+
     /** @param report without a clock offset, which only the caller can compute from this broker's times of the request and the response */
     record Inspected(Inspection report, long receivedMs, long respondedMs) {}
 

@@ -9,7 +9,7 @@ import { loaded, notice } from '../../ui/states.js';
 import { table } from '../../ui/table.js';
 import { html } from '../../vendor/vendor.js';
 import { denied, NEEDS_ALTER } from '../security/denied.js';
-import { finalizeUpgrade, Verifications, verify } from './maintenance.js';
+import { adoptStore, finalizeUpgrade, Verifications, verify } from './maintenance.js';
 
 const TONES = /** @type {const} */ ({ ok: 'good', skipped: 'neutral', warning: 'warn', error: 'bad' });
 
@@ -63,7 +63,11 @@ export function doctorScreen() {
     Heading({
       title: 'Doctor',
       about: 'Checks every broker, and tells you what to do about each problem.',
-      actions: !denial && [actionButton('Verify data', verify), actionButton('Finalize upgrade', finalizeUpgrade)],
+      actions: !denial && [
+        actionButton('Verify data', verify),
+        actionButton('Finalize upgrade', finalizeUpgrade),
+        actionButton('Adopt object store', adoptStore),
+      ],
     }),
     denial || [
       loaded(report, (data) => [

@@ -58,6 +58,29 @@ export const finalizeUpgrade = () =>
       `The cluster is at feature level ${(await api('post', '/finalize-upgrade', {}, {})).feature_level}.`,
   });
 
+const STORE_STATES = {
+  current: 'has the current marker.',
+  unmarked: 'lacks the marker. If it is only not mounted, mount it instead. Evicted records that it lacks are lost.',
+  older: 'is an earlier copy. Evicted records that it lacks are lost.',
+  newer: 'belongs to a later state of this cluster, which can never use it again.',
+};
+
+export const adoptStore = () =>
+  openAction({
+    title: 'Adopt object store',
+    about: 'Resumes tiering after a deliberate return to copied disks, or after the store was replaced.',
+    destructive: true,
+    command: () => 'gq-admin adopt-store',
+    plan: () => api('post', '/adopt-store', {}, { dry_run: true }),
+    review: (plan) =>
+      notice(
+        'warn',
+        `${plan.location} ${STORE_STATES[plan.state]}`,
+        paragraph('Objects that this cluster does not know are deleted.'),
+      ),
+    run: async (_, plan) => `Adopted ${(await api('post', '/adopt-store', {}, { approved: plan })).location}.`,
+  });
+
 /** @param {Api['Operation']} operation */
 function findingsOf({ findings, error, state }) {
   if (findings) return findings.map(paragraph);
