@@ -657,6 +657,24 @@ tests:
       - {series: 'gq_tier_failing_partitions{job="gq", node="1"}', values: '0x52 2x8'}
     alert_rule_test: [{alertname: GqTieringFailing, eval_time: 1h, exp_alerts: []}]
 
+  - name: GqTieringSuspended fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_tier_marker_mismatch{job="gq", node="1"}', values: '0x55 1x5'}
+    alert_rule_test:
+      - alertname: GqTieringSuspended
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 does not change the object store, because its marker is missing or does not match."
+              runbook: docs/operate/troubleshooting.md#the-marker-does-not-match
+  - name: GqTieringSuspended does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_tier_marker_mismatch{job="gq", node="1"}', values: '0x60'}
+    alert_rule_test: [{alertname: GqTieringSuspended, eval_time: 1h, exp_alerts: []}]
+
   - name: GqTieredObjectUnreadable fires
     interval: 1m
     input_series:

@@ -281,6 +281,14 @@ groups:
           summary: "Broker {{ $labels.node }} cannot upload to or delete from the object store."
           runbook: docs/operate/troubleshooting.md#the-object-store-is-unavailable
 
+      - alert: GqTieringSuspended
+        expr: gq_tier_marker_mismatch > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Broker {{ $labels.node }} does not change the object store, because its marker is missing or does not match."
+          runbook: docs/operate/troubleshooting.md#the-marker-does-not-match
+
       - alert: GqTieredObjectUnreadable
         expr: increase(gq_tier_errors_total{operation="read"}[15m]) > 0
         labels: {severity: warning}
