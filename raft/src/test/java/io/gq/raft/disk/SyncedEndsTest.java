@@ -27,10 +27,11 @@ final class SyncedEndsTest {
     private static final Path FILE = ROOT.resolve(SyncedEnds.NAME);
 
     private final FaultyFiles disk = new FaultyFiles(1);
+    private int storedLevel = Feature.LEVEL_FIRST;
     private int level = Feature.SYNC_WITNESSES.level();
 
     private SyncedEnds read(StorageFiles files, Path directory) throws IOException {
-        return SyncedEnds.read(files, directory, Feature.LEVEL_FIRST, () -> level);
+        return SyncedEnds.read(files, directory, storedLevel, () -> level);
     }
 
     private static GroupId group(int number) {
@@ -122,6 +123,7 @@ final class SyncedEndsTest {
     @EnumSource(names = {"FLIP", "ZERO_END", "CUT"})
     void shouldNeverLoseAnEndUnnoticed(FileDamage damage) throws IOException {
         read(disk, ROOT).raiseLog(group(1), 7);
+        storedLevel = level;
         ByteBuffer intact = ByteBuffer.wrap(disk.bytes(FILE));
         for (int position = 0; position < 4 * EndSlot.BYTES; position++) {
             damage.apply(disk, FILE, position);
@@ -136,6 +138,7 @@ final class SyncedEndsTest {
     @Test
     void shouldKeepACorruptFileUntilItsRepairIsAllowed() throws IOException {
         read(disk, ROOT).raiseLog(group(1), 7);
+        storedLevel = level;
         FileDamage.CUT.apply(disk, FILE, 0);
         SyncedEnds ends = read(disk, ROOT);
         ends.raiseLog(group(1), 8);
