@@ -1,7 +1,5 @@
 package io.gq.core.security;
 
-import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -92,7 +90,8 @@ final class ProviderProxy extends ProxySelector {
                     && url.getRawUserInfo() == null
                     && url.getPort() <= 0xffff;
             return usable
-                    ? Optional.of(InetSocketAddress.createUnresolved(url.getHost(), url.getPort() < 0 ? 80 : url.getPort()))
+                    ? Optional.of(
+                            InetSocketAddress.createUnresolved(url.getHost(), url.getPort() < 0 ? 80 : url.getPort()))
                     : Optional.empty();
         } catch (URISyntaxException e) {
             return Optional.empty();

@@ -194,7 +194,8 @@ class RecoverPartitionsTest {
             awaitPlan(admin, "--controller", "--survivor", "1");
             recover(admin, "--controller", "--survivor", "1");
             awaitPlans(admin, partitions, "--survivor", "1");
-            assertThat(admin.run("recover-partitions", "--allow-missing", "--yes").err())
+            assertThat(admin.run("recover-partitions", "--allow-missing", "--yes")
+                            .err())
                     .as("brokers that are merely down are not abandoned")
                     .contains("nothing to recover");
             assertThat(awaitPlan(admin, SYNCED, "0", "--survivor", "1"))
