@@ -69,7 +69,8 @@ public final class StoreOptions {
     @Option(
             names = "--s3-kms-key-id",
             paramLabel = "ID",
-            description = "The id or ARN of the KMS key for --s3-encryption. Default: the account's key aws/s3.")
+            description = "The id or ARN of the KMS key for --s3-encryption, which needs kms:GenerateDataKey and"
+                    + " kms:Decrypt. Default: the account's key aws/s3.")
     String kmsKeyId = "";
 
     /** Opens a directory or {@code s3://bucket/prefix}, without accessing it yet. */

@@ -106,8 +106,8 @@ class RestTieringTest {
 
         assertThat(api.get("/queues/jobs/jobs/cancelled").get("state").asText()).isEqualTo("scheduled");
         assertThat(api.get("/queues/jobs/jobs?state=scheduled").get("items")).hasSize(2);
-        api.post(204, "/queues/jobs/jobs/cancelled/cancel", "{}");
-        api.post(204, "/queues/jobs/jobs/hurried/run-now", "{}");
+        api.post(204, "/queues/jobs/jobs/cancelled/cancel", "");
+        api.post(204, "/queues/jobs/jobs/hurried/run-now", "");
         complete(api);
         assertThat(api.get("/queues/jobs/jobs?state=cancelled").get("items")).hasSize(1);
         assertThat(api.get("/queues/jobs/jobs/hurried").get("state").asText()).isEqualTo("completed");
