@@ -192,6 +192,9 @@ public final class SyncedEnds implements AutoCloseable {
         if (end == end(key)) {
             return;
         }
+        if (!corrupt && !closed && isEnabled() && end(key) == 0 && free.isEmpty() && slots.size() == storedSlots) {
+            enlarge();
+        }
         int number = numbers.computeIfAbsent(key, unused -> allocate());
         slots.set(number, end == 0 ? EndSlot.FREE : new EndSlot(key.kind(), key.id(), end));
         if (end == 0) {
@@ -214,6 +217,13 @@ public final class SyncedEnds implements AutoCloseable {
             abandonFile();
             throw e;
         }
+    }
+
+    /** Precedes the new slot, so that a full disk fails only the log that needs it. */
+    private void enlarge() throws IOException {
+        abandonFile();
+        WholeFiles.replace(files, path, image(slots, 2 * storedSlots));
+        storedSlots *= 2;
     }
 
     private int allocate() {
@@ -244,6 +254,7 @@ public final class SyncedEnds implements AutoCloseable {
         }
         StorageFile opened = files.openMapped(path);
         file = opened;
+        storedSlots = (int) (opened.size() / EndSlot.BYTES); // an enlargement that failed may have taken effect
         // After a failed sync, the page cache holds data that the disk does not.
         write(opened, image(slots, storedSlots), 0);
         return opened;

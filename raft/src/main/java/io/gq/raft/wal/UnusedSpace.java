@@ -2,6 +2,7 @@ package io.gq.raft.wal;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
  * The space that a {@link WalFile} has allocated beyond its last block. Syncing bytes that overwrite it needs no update of the file
@@ -53,16 +54,23 @@ final class UnusedSpace {
      * of its sectors.
      *
      * @param filledEnd the file had durable filler up to this position, and nothing beyond it
+     * @param lacksOnly whether the block is valid with another byte at a position. One byte of data equals the filler too often to prove a tear
      */
-    static boolean isTorn(ByteBuffer file, long from, long to, long filledEnd) {
-        for (long end = from; end < to; ) {
-            end = Math.min(to, (end / SECTOR_BYTES + 1) * SECTOR_BYTES);
-            byte last = end <= file.limit() ? file.get((int) end - 1) : 0;
-            if (last == FILLER || (last == 0 && end > filledEnd)) {
+    static boolean isTorn(ByteBuffer file, long from, long to, long filledEnd, IntPredicate lacksOnly) {
+        for (long start = from; start < to; start = nextSector(start)) {
+            long last = Math.min(to, nextSector(start)) - 1;
+            byte value = last < file.limit() ? file.get((int) last) : 0;
+            if ((value == 0 && last >= filledEnd)
+                    || (value == FILLER
+                            && (last == start || file.get((int) last - 1) == FILLER || lacksOnly.test((int) last)))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static long nextSector(long position) {
+        return (position / SECTOR_BYTES + 1) * SECTOR_BYTES;
     }
 
     static boolean isFilled(ByteBuffer file, long from, long to) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -183,18 +184,30 @@ final class WalFile {
     }
 
     /** Whether the last valid block is followed by unused space or by a torn write. */
-    private static boolean endsIntact(ByteBuffer bytes, int end, long filledEnd) {
+    private boolean endsIntact(ByteBuffer bytes, int end, long filledEnd) {
         if (bytes.limit() < filledEnd) {
             return false;
         }
-        if (UnusedSpace.isTorn(bytes, end, end + HEADER_BYTES, filledEnd)) {
+        IntPredicate lacksOnly = position -> isValidWithAnotherByte(bytes, end, position);
+        if (UnusedSpace.isTorn(bytes, end, end + HEADER_BYTES, filledEnd, lacksOnly)) {
             return true;
         }
         if (!startsBlock(bytes, end)) {
             return false;
         }
         long blockEnd = (long) end + HEADER_BYTES + bytes.getInt(end + Integer.BYTES);
-        return UnusedSpace.isTorn(bytes, end, blockEnd, filledEnd) && UnusedSpace.isFilled(bytes, blockEnd, filledEnd);
+        return UnusedSpace.isTorn(bytes, end, blockEnd, filledEnd, lacksOnly)
+                && UnusedSpace.isFilled(bytes, blockEnd, filledEnd);
+    }
+
+    private boolean isValidWithAnotherByte(ByteBuffer bytes, int block, int position) {
+        byte stored = bytes.get(position);
+        boolean valid = false;
+        for (int value = 0; value < 256 && !valid && block <= bytes.limit() - HEADER_BYTES; value++) {
+            valid = body(bytes.put(position, (byte) value), block) != null;
+        }
+        bytes.put(position, stored);
+        return valid;
     }
 
     private static boolean startsBlock(ByteBuffer bytes, int position) {

@@ -93,6 +93,21 @@ final class SyncedEndsTest {
     }
 
     @Test
+    void shouldFailOnlyTheLogThatNeedsANewSlotOnAFullDisk() throws IOException {
+        SyncedEnds ends = read(disk, ROOT);
+        for (int group = 1; group < 64; group++) {
+            ends.raiseLog(group(group), 1);
+        }
+        disk.limitBytes(disk.usedBytes());
+
+        assertThatThrownBy(() -> ends.raiseLog(group(64), 1)).hasMessageContaining("No space");
+        ends.raiseLog(group(1), 2);
+        ends.sync();
+
+        assertThat(accepts(read(disk, ROOT), 1, 1)).isFalse();
+    }
+
+    @Test
     void shouldStoreTheEndsOfIdleGroupsOnlyOnceTheUpgradeIsFinalized() throws IOException {
         level = Feature.SYNC_WITNESSES.level() - 1;
         SyncedEnds ends = read(disk, ROOT);

@@ -68,6 +68,10 @@ final class WalDamageTest {
     private static int append(WriteAheadLog wal, int bytes) {
         byte[] content = new byte[bytes];
         Arrays.fill(content, (byte) 'x');
+        return append(wal, content);
+    }
+
+    private static int append(WriteAheadLog wal, byte[] content) {
         WalRecord record = WalRecord.entries(GROUP, 3, 4, ByteBuffer.wrap(content));
         wal.appendNow(record, () -> {});
         return 12 + record.sizeBytes();
@@ -116,6 +120,36 @@ final class WalDamageTest {
         for (int position = end - 1; position > 0; position -= end - position < 3_000 ? 211 : 40_001) {
             assertReported(damage, file, position);
         }
+        assertThat(open().isCorrupt()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldNotTakeOneByteOfDataForRemainingFiller(FileDamage damage) throws IOException {
+        WriteAheadLog wal = open();
+        int end = append(wal, 2);
+        ByteBuffer syncedEnds = ByteBuffer.wrap(disk.bytes(ENDS));
+        byte[] content = new byte[4_000];
+        for (int i = 0; i < content.length; i++) {
+            content[i] = (end + 12 + 37 + i) % 512 == 511 ? UnusedSpace.FILLER : (byte) 'x';
+        }
+        end += append(wal, content);
+        WholeFiles.replace(disk, ENDS, syncedEnds);
+        assertThat(disk.bytes(file(0))[511]).isEqualTo(UnusedSpace.FILLER);
+
+        assertReported(damage, file(0), end - 10);
+    }
+
+    @Test
+    void shouldAcceptAWriteThatLacksOnlyItsLastByte() throws IOException {
+        WriteAheadLog wal = open();
+        int end = append(wal, 2);
+        ByteBuffer syncedEnds = ByteBuffer.wrap(disk.bytes(ENDS));
+        end += append(wal, 2_000);
+        WholeFiles.replace(disk, ENDS, syncedEnds);
+
+        WholeFiles.replace(disk, file(0), ByteBuffer.wrap(disk.bytes(file(0))).put(end - 1, UnusedSpace.FILLER));
+
         assertThat(open().isCorrupt()).isFalse();
     }
 

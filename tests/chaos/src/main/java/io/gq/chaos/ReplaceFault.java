@@ -128,6 +128,7 @@ final class ReplaceFault implements Fault {
                 .map(broker.dataDir()::resolve)
                 .filter(Files::exists)
                 .flatMap(directory -> DataFiles.all(directory).stream())
+                .filter(file -> !file.getFileName().toString().startsWith("synced-ends")) // it belongs to the server
                 .toList();
     }
 
