@@ -217,8 +217,7 @@ final class LongPoll {
         // Only a valid offset is redirected, or the consumer would never learn that it is out of range.
         Optional<NodeId> nearer = locality == null ? Optional.empty() : redirects.preferredReplica(locality, replica);
         if (nearer.isPresent()) {
-            return new Fetched(
-                    NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null, nearer.get(), false);
+            return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null, nearer.get());
         }
         if (wanted.offset() >= end(highWatermark, lastStable) || (bytesLeft == 0 && !first)) {
             return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null);

@@ -46,6 +46,20 @@ public record Route(
         addedAt = Collections.unmodifiableSortedMap(new TreeMap<>(addedAt));
     }
 
+    /** A route that does not know when its destinations were added. */
+    public Route(
+            RouteId id,
+            String name,
+            String source,
+            RouteDefinition definition,
+            boolean fromStart,
+            int firstPartitions,
+            long revision,
+            boolean paused,
+            SortedSet<String> formerDestinations) {
+        this(id, name, source, definition, fromStart, firstPartitions, revision, paused, formerDestinations, Map.of());
+    }
+
     /** A route whose destinations have never changed. */
     public Route(
             RouteId id,
@@ -103,7 +117,7 @@ public record Route(
     public Route addedSince(Route previous) {
         Map<String, Long> added = new TreeMap<>(addedAt);
         definition.destinations().stream()
-                .filter(topic -> !previous.writesTo(topic))
+                .filter(topic -> !previous.mayWriteTo(topic))
                 .forEach(topic -> added.put(topic, revision));
         return withAddedAt(added);
     }
@@ -115,10 +129,11 @@ public record Route(
 
     /** Whether the backlog of a revision may go to the topic. A backlog names its targets, and another topic may have taken such a name since. */
     public boolean mayWriteTo(String topic, long backlogRevision) {
-        return writesTo(topic) && backlogRevision >= addedAt.getOrDefault(topic, 0L);
+        return mayWriteTo(topic) && backlogRevision >= addedAt.getOrDefault(topic, 0L);
     }
 
-    private boolean writesTo(String topic) {
+    /** Whether the topic is a current or former destination. */
+    public boolean mayWriteTo(String topic) {
         return formerDestinations.contains(topic) || definition.destinations().contains(topic);
     }
 

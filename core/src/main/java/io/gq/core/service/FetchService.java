@@ -82,6 +82,18 @@ public interface FetchService {
             @Nullable NodeId preferredReplica,
             boolean endsInAbort) {
 
+        /** For batches that do not end in an aborted transaction. */
+        public Fetched(
+                ByteBuffer batches,
+                long highWatermark,
+                long lastStableOffset,
+                long logStartOffset,
+                long nextOffset,
+                @Nullable BrokerException error,
+                @Nullable NodeId preferredReplica) {
+            this(batches, highWatermark, lastStableOffset, logStartOffset, nextOffset, error, preferredReplica, false);
+        }
+
         /** Without a redirect. */
         public Fetched(
                 ByteBuffer batches,
@@ -90,7 +102,7 @@ public interface FetchService {
                 long logStartOffset,
                 long nextOffset,
                 @Nullable BrokerException error) {
-            this(batches, highWatermark, lastStableOffset, logStartOffset, nextOffset, error, null, false);
+            this(batches, highWatermark, lastStableOffset, logStartOffset, nextOffset, error, null);
         }
 
         /** For a partition without open transactions. */
