@@ -14,6 +14,7 @@ import io.gq.proto.v1.ListTransactionsRequest;
 import io.gq.proto.v1.RoutesGrpc;
 import io.gq.proto.v1.ScheduledRecord;
 import io.gq.proto.v1.TopicRef;
+import io.gq.proto.v1.TransactionInfo;
 import io.gq.proto.v1.TransactionsGrpc;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -104,30 +105,41 @@ public record NamedObject(Kind kind, String name, BiFunction<ClientRuntime, Dura
                                 .map(ScheduledRecord::getOffset));
     }
 
-    /** Asks only the id's own coordinator, so that an outage of another does not prevent an abort. */
+    /** Has no id if the caller cannot see the transactional id, because it may still have a transaction that the caller may abort. */
     public static NamedObject transaction(String id) {
-        return new NamedObject(Kind.TRANSACTION, id, (runtime, timeout) -> {
-            int shards = Futures.join(
-                            runtime.metadata().topic(CoordinatorTopic.NAME, timeout), "metadata of the coordinators")
-                    .partitions()
-                    .size();
-            return new LeaderCalls(runtime, CoordinatorTopic.NAME, timeout)
-                            .repeatable(
-                                    CoordinatorTopic.shardOf(id, shards),
-                                    TransactionsGrpc.getListMethod(),
-                                    ListTransactionsRequest.getDefaultInstance())
-                            .getTransactionsList()
-                            .stream()
-                            .filter(found -> found.getTransactionalId().equals(id))
-                            .findFirst()
-                            .map(found -> Identity.ofTransaction(
-                                            id,
-                                            found.getProducer().getProducerId(),
-                                            found.getProducer().getProducerEpoch(),
-                                            found.getStartTimeMs())
-                                    .id())
-                            .or(() -> Optional.of(NO_TRANSACTION));
-        });
+        return new NamedObject(
+                Kind.TRANSACTION,
+                id,
+                (runtime, timeout) -> listed(runtime, id, false, timeout)
+                        .or(() -> listed(runtime, id, true, timeout))
+                        .map(found -> found.getStartTimeMs() < 0
+                                ? NO_TRANSACTION
+                                : Identity.ofTransaction(
+                                                id,
+                                                found.getProducer().getProducerId(),
+                                                found.getProducer().getProducerEpoch(),
+                                                found.getStartTimeMs())
+                                        .id()));
+    }
+
+    /** Asks only the id's own coordinator, so that an outage of another does not prevent an abort. */
+    private static Optional<TransactionInfo> listed(
+            ClientRuntime runtime, String id, boolean includeIdle, Duration timeout) {
+        int shards = Futures.join(
+                        runtime.metadata().topic(CoordinatorTopic.NAME, timeout), "metadata of the coordinators")
+                .partitions()
+                .size();
+        return new LeaderCalls(runtime, CoordinatorTopic.NAME, timeout)
+                        .repeatable(
+                                CoordinatorTopic.shardOf(id, shards),
+                                TransactionsGrpc.getListMethod(),
+                                ListTransactionsRequest.newBuilder()
+                                        .setIncludeIdle(includeIdle)
+                                        .build())
+                        .getTransactionsList()
+                        .stream()
+                        .filter(found -> found.getTransactionalId().equals(id))
+                        .findFirst();
     }
 
     public static NamedObject transaction(TopicPartition partition, long producerId) {

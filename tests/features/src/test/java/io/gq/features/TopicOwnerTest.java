@@ -282,6 +282,28 @@ class TopicOwnerTest {
     }
 
     @Test
+    void shouldLetAnOperatorAbortATransactionThatIsNotListedForThem() {
+        secure.createUser(
+                "operator",
+                new Acl(
+                        ResourceType.CLUSTER,
+                        Resource.CLUSTER.name(),
+                        PatternType.LITERAL,
+                        "User:operator",
+                        "*",
+                        Operation.ALTER,
+                        Permission.ALLOW));
+        try (GqClient operator = secure.connect("operator");
+                TransactionalProducer unlisted = open("unlisted", OTHER)) {
+            assertThat(operator.transactions().list()).isEmpty();
+
+            assertThat(operator.transactions().abort("unlisted")).isTrue();
+
+            assertFails(ErrorCode.TRANSACTION_ABORTED, unlisted::commit);
+        }
+    }
+
+    @Test
     void shouldRemoveShareGroupsFromTheTopicButNotFromOthers() throws Exception {
         String topic = topic("shop.shared");
         var owned = new org.apache.kafka.common.TopicPartition(topic, 0);
