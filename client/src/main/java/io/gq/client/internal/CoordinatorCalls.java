@@ -43,14 +43,14 @@ public final class CoordinatorCalls {
         return call(method, request, timeout, attempt, failure -> {});
     }
 
-    /** @param onRetry receives each failure that is retried */
+    /** @param onSendFailure receives the failure of each request that was sent, which excludes failures to connect */
     public <Q, R> CompletableFuture<R> call(
             MethodDescriptor<Q, R> method,
             Q request,
             Duration timeout,
             Duration attempt,
-            Consumer<GqException> onRetry) {
-        Attempts<Q, R> attempts = new Attempts<>(method, request, timeout, attempt, onRetry);
+            Consumer<GqException> onSendFailure) {
+        Attempts<Q, R> attempts = new Attempts<>(method, request, timeout, attempt, onSendFailure);
         runtime.loop().execute(attempts::next);
         return attempts.result;
     }
@@ -83,7 +83,7 @@ public final class CoordinatorCalls {
         private final MethodDescriptor<Q, R> method;
         private final Q request;
         private final Duration attempt;
-        private final Consumer<GqException> onRetry;
+        private final Consumer<GqException> onSendFailure;
         private final long deadline;
         private final Backoff backoff = runtime.newBackoff();
         private final CompletableFuture<R> result = new CompletableFuture<>();
@@ -97,11 +97,11 @@ public final class CoordinatorCalls {
                 Q request,
                 Duration timeout,
                 Duration attempt,
-                Consumer<GqException> onRetry) {
+                Consumer<GqException> onSendFailure) {
             this.method = method;
             this.request = request;
             this.attempt = attempt;
-            this.onRetry = onRetry;
+            this.onSendFailure = onSendFailure;
             this.deadline = now() + timeout.toNanos();
             Futures.whenDone(result, (value, failure) -> {
                 if (result.isCancelled()) {
@@ -151,8 +151,10 @@ public final class CoordinatorCalls {
                         if (failure == null) {
                             result.complete(answer);
                         } else if (!call.isCancelled()) {
-                            failed(Errors.fromCall(
-                                    method.getBareMethodName() + " at " + connection.address(), failure));
+                            GqException reason = Errors.fromCall(
+                                    method.getBareMethodName() + " at " + connection.address(), failure);
+                            onSendFailure.accept(reason);
+                            failed(reason);
                         }
                     }));
         }
@@ -165,7 +167,6 @@ public final class CoordinatorCalls {
                 result.completeExceptionally(passes ? reason.atDeadline() : reason);
                 return;
             }
-            onRetry.accept(reason);
             runtime.metadata().requestRefresh();
             waiting = runtime.loop().after(Duration.ofNanos(wait), this::again);
             runtime.metadata().listen(news);

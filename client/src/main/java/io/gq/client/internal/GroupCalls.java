@@ -1,6 +1,8 @@
 package io.gq.client.internal;
 
 import io.gq.client.BrokerAddress;
+import io.gq.client.GqException;
+import io.gq.core.ErrorCode;
 import io.gq.proto.v1.CommitGroupOffsetsRequest;
 import io.gq.proto.v1.CommitGroupOffsetsResponse;
 import io.gq.proto.v1.CommittedGroupOffsetsRequest;
@@ -71,7 +73,12 @@ public final class GroupCalls {
                         DeleteGroupRequest.newBuilder().setGroup(group).build(),
                         NamedObject.group(group),
                         timeout,
-                        runtime.config().requestTimeout());
+                        runtime.config().requestTimeout())
+                .orElseThrow(() -> new GqException(
+                        ErrorCode.CONFLICT,
+                        "Group '" + group
+                                + "' still exists. It was changed or created again after a request to delete it"
+                                + " got no response."));
     }
 
     /** The groups that one broker coordinates. */

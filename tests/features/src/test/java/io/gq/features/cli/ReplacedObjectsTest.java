@@ -260,6 +260,20 @@ class ReplacedObjectsTest {
     }
 
     @Test
+    void shouldReportAGroupThatStillExistsAfterARetry() {
+        String commit = "gq-admin reset-offsets NAME --topic NAME --to-%s --undo-file UNDO";
+        run(List.of(TOPIC, "gq produce NAME <<< v", commit.formatted("earliest")));
+        BooleanSupplier noGroup = () -> !client.groups().list().toString().contains(name);
+        relay.loseResponse(noGroup, () -> run(List.of(commit.formatted("latest"))));
+
+        Tool.Run deletion = broker.run("gq-admin delete-group " + name + " --timeout 1m");
+
+        assertThat(deletion.err()).contains("CONFLICT", "still exists");
+        assertThat(deletion.exit()).isNotZero();
+        assertThat(noGroup.getAsBoolean()).as("the new group is gone").isFalse();
+    }
+
+    @Test
     void shouldKeepARouteBacklogFromANewTopicThatALaterRuleNames() {
         String route = "gq-admin %s-route NAME";
         run(List.of(
