@@ -13,6 +13,7 @@ import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
+import io.gq.core.service.MetadataStatus;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.Services;
@@ -103,9 +104,19 @@ public final class Cluster {
             throw new BrokerException(
                     ErrorCode.UNSUPPORTED_VERSION, "Broker " + self() + " does not support " + name + "; upgrade it.");
         }
-        CompletableFuture<?> result = run(call, principal, argument);
+        CompletableFuture<?> result = Async.attempt(() -> run(call, principal, argument));
         Async.onDone(abandoned, (none, failure) -> result.cancel(false));
-        return result.thenApplyAsync(Json::write, backend.workers());
+        return result.thenApplyAsync(Json::write, backend.workers()).exceptionallyCompose(this::confirmIfAbsent);
+    }
+
+    /** The forwarding broker confirms only its own metadata, so it would take an absence from this one's as final. */
+    private CompletableFuture<byte[]> confirmIfAbsent(Throwable failure) {
+        if (!MetadataStatus.isAbsence(Failures.cause(failure).code())) {
+            return failedFuture(failure);
+        }
+        return onWorker(local().cluster().confirmMetadata())
+                .thenCompose(status ->
+                        failedFuture(status == MetadataStatus.CURRENT ? failure : MetadataStatus.unconfirmed()));
     }
 
     private static <Q, R> CompletableFuture<R> run(Call<Q, R> call, Principal principal, byte[] argument) {
