@@ -145,7 +145,7 @@ public final class RecoverPartitionsCommand extends AdminCommand {
 
     /** Leaves out elections in progress, and partitions whose brokers are merely down unless the operator names a survivor. */
     private List<RecoveryPlan> stuck(Admin admin) {
-        return Topics.includingInternal(admin).stream()
+        return Topics.lastKnownIncludingInternal(admin).stream()
                 .flatMap(t -> leaderless(t).stream())
                 .flatMap(p -> plan(admin, p).stream())
                 .filter(plan -> survivor != null

@@ -30,9 +30,18 @@ public final class Topics {
                 .findFirst();
     }
 
-    /** The listed topics, and the coordinator's topic if it exists and the caller may see it. Needs no quorum of the controller. */
+    /** The listed topics, and the coordinator's topic if it exists and the caller may see it. */
     public static List<TopicDescription> includingInternal(Admin admin) {
-        List<TopicDescription> topics = new ArrayList<>(admin.lastKnownTopics());
+        return withInternal(admin, admin.listTopics());
+    }
+
+    /** Like {@link #includingInternal}, but needs no quorum of the controller, and may therefore be incomplete. */
+    public static List<TopicDescription> lastKnownIncludingInternal(Admin admin) {
+        return withInternal(admin, admin.lastKnownTopics());
+    }
+
+    private static List<TopicDescription> withInternal(Admin admin, List<TopicDescription> listed) {
+        List<TopicDescription> topics = new ArrayList<>(listed);
         try {
             topics.add(admin.topic(CoordinatorTopic.NAME));
         } catch (GqException e) {
