@@ -10,6 +10,7 @@ import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.definitions.Change;
 import io.gq.core.definitions.Definitions;
 import io.gq.core.definitions.Plan;
@@ -21,7 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -93,7 +96,9 @@ public final class ApplyCommand extends ClientCommand {
                 reply(report.json(), report.text());
                 return ExitCodes.OK;
             }
-            confirm(plan.changes().stream().filter(Change::destructive).toList());
+            confirm(
+                    destructive(plan),
+                    () -> Planner.plan(cluster, definitions, prune).join());
             Plan.Outcome outcome = apply(plan, cluster);
             reply(report.json(outcome), report.text(outcome));
             BrokerException error = outcome.error();
@@ -138,7 +143,11 @@ public final class ApplyCommand extends ClientCommand {
         return terminal.answering() || spec.commandLine().getParseResult().matchedOptionValue("--yes", false);
     }
 
-    private void confirm(List<Change> destructive) {
+    private static List<Change> destructive(Plan plan) {
+        return plan.changes().stream().filter(Change::destructive).toList();
+    }
+
+    private void confirm(List<Change> destructive, Supplier<Plan> planAgain) {
         if (destructive.isEmpty()) {
             return;
         }
@@ -148,6 +157,12 @@ public final class ApplyCommand extends ClientCommand {
         }
         if (confirmation.asks(terminal)) {
             destructive.forEach(this::pin);
+            // The first plan may describe a predecessor of a pinned object.
+            if (!Set.copyOf(destructive(planAgain.get())).equals(Set.copyOf(destructive))) {
+                throw new BrokerException(
+                        ErrorCode.CONFLICT,
+                        "The cluster changed while the plan was being made. Nothing was applied. Run the command again.");
+            }
         }
         confirmation.require(terminal, list + "They cannot be undone.");
     }
