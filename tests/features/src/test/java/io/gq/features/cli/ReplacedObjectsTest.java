@@ -44,7 +44,7 @@ class ReplacedObjectsTest {
     /** The design notes on commands give the reason for each. */
     private static final Pattern NOT_PINNED = Pattern.compile(
             "gq-admin (finalize-upgrade|drain|undrain|remove-broker|rebalance|recover-partitions|promote|prune-backups|set-replicas"
-                    + "|delete-(issuer|quota|tenant|user)|revoke|revoke-token|set-(issuer|password|security-mode))|gq (consume|jobs retry)");
+                    + "|adopt-store|delete-(issuer|quota|tenant|user)|revoke|revoke-token|set-(issuer|password|security-mode))|gq (consume|jobs retry)");
 
     /** @param create sets the object up, and does so again after {@code remove}; NAME stands for a new name */
     record Case(String command, List<String> create, List<String> remove) {
