@@ -44,7 +44,7 @@ class ReplacedObjectsTest {
     /** The design notes on commands give the reason for each. */
     private static final Pattern NOT_PINNED = Pattern.compile(
             "gq-admin (finalize-upgrade|drain|undrain|remove-broker|rebalance|recover-partitions|promote|prune-backups|set-replicas"
-                    + "|delete-(issuer|quota|tenant|user)|revoke|revoke-token|set-(issuer|password|security-mode))|gq (consume|jobs retry)");
+                    + "|adopt-store|delete-(issuer|quota|tenant|user)|revoke|revoke-token|set-(issuer|password|security-mode))|gq (consume|jobs retry)");
 
     /** @param create sets the object up, and does so again after {@code remove}; NAME stands for a new name */
     record Case(String command, List<String> create, List<String> remove) {
@@ -257,6 +257,20 @@ class ReplacedObjectsTest {
         assertThat(noQueue.getAsBoolean()).as("the new queue is gone").isFalse();
         losingResponse(DELETE_TOPIC, noTopic, () -> run(List.of(TOPIC)));
         assertThat(noTopic.getAsBoolean()).as("the new topic is gone").isFalse();
+    }
+
+    @Test
+    void shouldReportAGroupThatStillExistsAfterARetry() {
+        String commit = "gq-admin reset-offsets NAME --topic NAME --to-%s --undo-file UNDO";
+        run(List.of(TOPIC, "gq produce NAME <<< v", commit.formatted("earliest")));
+        BooleanSupplier noGroup = () -> !client.groups().list().toString().contains(name);
+        relay.loseResponse(noGroup, () -> run(List.of(commit.formatted("latest"))));
+
+        Tool.Run deletion = broker.run("gq-admin delete-group " + name + " --timeout 1m");
+
+        assertThat(deletion.err()).contains("CONFLICT", "still exists");
+        assertThat(deletion.exit()).isNotZero();
+        assertThat(noGroup.getAsBoolean()).as("the new group is gone").isFalse();
     }
 
     @Test
