@@ -5,6 +5,8 @@ import io.gq.broker.tiering.StoreGuard.Comparison;
 import io.gq.broker.tiering.StoreGuard.Standing;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.TieringImage;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.partition.tier.TierMetrics;
 import io.gq.proto.v1.ChangeTiering;
@@ -12,12 +14,15 @@ import io.gq.proto.v1.MarkerRenewal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a broker check the marker in every interval, and the controller's leader renew it. A renewal is logged before it is written, so the store
- * is never ahead of the cluster that owns it, and any leader can complete the write.
+ * Has a broker check the marker in every interval, and the controller's leader renew it. Another broker takes over while that leader does not,
+ * for example because it alone lacks the store. A renewal is logged before it is written, so the store is never ahead of the cluster that owns
+ * it, and any broker can complete the write.
  */
 final class MarkerRenewer {
 
@@ -29,6 +34,7 @@ final class MarkerRenewer {
 
     private long dueNs;
     private boolean failing;
+    private @Nullable MarkerRenewal lastProposed;
 
     MarkerRenewer(MarkerObjects markers, StoreGuard guard, StoreKeeper.Environment env) {
         this.markers = markers;
@@ -50,13 +56,16 @@ final class MarkerRenewer {
     void run(boolean leadsController) {
         ClusterImage image = env.images().get();
         long nowNs = env.nanoClock().getAsLong();
+        boolean renewable = image.featureLevel() >= Feature.MARKER_RENEWAL.level();
+        boolean overdue = renewable && guard.renewalOverdue();
         if (image.tiering().marker().isEmpty()) {
             guard.clear();
-        } else if (nowNs - dueNs >= 0) {
+        } else if (nowNs - dueNs >= 0 || overdue) {
             try {
                 Comparison found = guard.watch();
                 if (found.standing().matches() && !guard.onProbation()) {
-                    if (leadsController && image.featureLevel() >= Feature.MARKER_RENEWAL.level()) {
+                    boolean renewedLast = found.tiering().renewal().equals(lastProposed);
+                    if (renewable && (leadsController || overdue || renewedLast)) {
                         renew(found);
                     }
                     // A little early, so that the jitter of the calls does not skip one.
@@ -82,7 +91,15 @@ final class MarkerRenewer {
                 new Written(latest.getGeneration(), latest.getToken()),
                 env.ids().get(),
                 guard.interval());
-        env.propose().accept(ChangeTiering.newBuilder().setRenewMarker(next).build());
+        lastProposed = next;
+        try {
+            env.propose().accept(ChangeTiering.newBuilder().setRenewMarker(next).build());
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof BrokerException rejection && rejection.code() == ErrorCode.INVALID_REQUEST) {
+                return; // another broker was faster
+            }
+            throw e;
+        }
         write(tiering.marker(), next);
     }
 

@@ -44,6 +44,7 @@ public final class NodeTiering implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTiering.class);
     private static final String CACHE_FILE = "tier-cache";
     private static final Duration KEEPER_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
 
     private final BrokerRuntime runtime;
     private final NodeState state;
@@ -185,8 +186,7 @@ public final class NodeTiering implements AutoCloseable {
         Consumer<ChangeTiering> propose = change -> runtime.threads()
                 .waits()
                 .join(controller
-                        .proposeHere(
-                                proposals.changeTiering(images.image(), change).command())
+                        .propose(proposals.changeTiering(images.image(), change).command(), PROPOSAL_TIMEOUT)
                         .thenCompose(reply -> images.await(reply.getImageVersion())));
         StoreKeeper.Environment env = new StoreKeeper.Environment(
                 images::image,

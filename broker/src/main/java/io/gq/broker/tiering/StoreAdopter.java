@@ -47,6 +47,7 @@ public final class StoreAdopter {
             Comparison found = guard.compare();
             StoreStatus status = status(found);
             checkApproved(request, status, found);
+            checkCurrentStoreLost(found);
             List<ObjectStore.Entry> stored = markers.list(MarkerObjects.PREFIX);
             if (!found.standing().matches() || guard.onProbation()) {
                 checkUnused(stored);
@@ -107,9 +108,22 @@ public final class StoreAdopter {
         }
     }
 
+    /** If only this broker lacks the current store, it would upload where no other broker reads, and then evict on all replicas. */
+    private void checkCurrentStoreLost(Comparison found) {
+        boolean behind =
+                found.standing() == StoreGuard.Standing.UNMARKED || found.standing() == StoreGuard.Standing.OLDER;
+        if (behind && !guard.renewalsStopped()) {
+            throw new BrokerException(
+                    ErrorCode.NOT_READY,
+                    "Other brokers may still use the current store, which broker " + markers.node()
+                            + " lacks. Check its tiering.location and its mount. If all brokers lack that store, try"
+                            + " again in a minute.");
+        }
+    }
+
     /** The sweeps that follow an adoption would delete the objects of a cluster that still runs. */
     private void checkUnused(List<ObjectStore.Entry> stored) {
-        Duration quiet = guard.longestInterval().multipliedBy(2);
+        Duration quiet = guard.longestInterval().multipliedBy(StoreGuard.QUIET_INTERVALS);
         for (ObjectStore.Entry entry : stored) {
             if (Duration.between(entry.modified(), env.clock().instant()).abs().compareTo(quiet) < 0) {
                 throw new BrokerException(
@@ -134,7 +148,7 @@ public final class StoreAdopter {
         }
         StoreAdoption.Builder adoption = StoreAdoption.newBuilder().setMarker(marker);
         if (!found.standing().matches()) {
-            // The store has the renewal before this one, so the controller's leader completes it like any other.
+            // The store has the renewal before this one, so it is completed like any other.
             adoption.setRenewal(MarkerRenewer.following(
                             markers.latest(marker), env.ids().get(), guard.interval()))
                     .setReplacedToken(found.tiering().renewal().getToken());

@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreGuard implements StoreClaim {
 
+    /** A marker that is not renewed for this many intervals is no longer in use. */
+    static final int QUIET_INTERVALS = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(StoreGuard.class);
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
@@ -45,12 +48,16 @@ final class StoreGuard implements StoreClaim {
 
     record Comparison(TieringImage tiering, Standing standing) {}
 
+    /** The latest renewal, and since when this broker has waited for the next one. */
+    private record Observed(MarkerRenewal renewal, int featureLevel, long sinceNs, boolean sinceStart) {}
+
     private final MarkerObjects markers;
     private final Supplier<ClusterImage> latestImage;
     private final LongSupplier nanoClock;
     private final Duration interval;
 
     private volatile @Nullable TieringImage atStart;
+    private volatile @Nullable Observed observed;
     private volatile boolean proven;
     private volatile boolean mismatched;
     private volatile String problem = "";
@@ -91,6 +98,29 @@ final class StoreGuard implements StoreClaim {
                 || now.adoptedMs() != first.adoptedMs()) {
             proven = true;
         }
+        Observed last = observed;
+        if (last == null || !last.renewal().equals(now.renewal()) || last.featureLevel() != image.featureLevel()) {
+            observed = new Observed(now.renewal(), image.featureLevel(), nanoClock.getAsLong(), last == null);
+        }
+    }
+
+    /** Whether the broker that renews the marker has missed its turn. */
+    boolean renewalOverdue() {
+        Observed last = observed;
+        return last != null
+                && nanoClock.getAsLong() - last.sinceNs() >= longestInterval().toNanos() * 3 / 2;
+    }
+
+    /** Whether this cluster has not renewed the marker for so long that none of its running brokers can have the current store. */
+    boolean renewalsStopped() {
+        Observed last = observed;
+        if (last == null) {
+            return false;
+        }
+        // The other brokers may have started together with this one, and renew nothing during their probation.
+        int intervals = QUIET_INTERVALS + (last.sinceStart() ? PROBATION_INTERVALS : 0);
+        return nanoClock.getAsLong() - last.sinceNs()
+                >= intervals * longestInterval().toNanos();
     }
 
     boolean onProbation() {

@@ -23,6 +23,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -32,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Copies of a cluster and of its store. Each cluster is one broker with its own controller's log. */
+/** Copies of a cluster and of its store. Each cluster is one broker with its own controller's log, unless another joins it. */
 class MarkerRenewalTest {
 
     private static final Duration DELAY = Duration.ofMinutes(10);
@@ -59,6 +61,8 @@ class MarkerRenewalTest {
 
     private final class Cluster {
         ClusterImage image;
+        boolean leadsController = true;
+        List<Cluster> brokers = new ArrayList<>(List.of(this));
         final StoreGuard guard;
         final ClusterStore store;
         final StoreKeeper keeper;
@@ -66,8 +70,12 @@ class MarkerRenewalTest {
         final StoreAdopter adopter;
 
         Cluster(ClusterImage disks, Duration deletionDelay) {
+            this(disks, deletionDelay, bucket);
+        }
+
+        Cluster(ClusterImage disks, Duration deletionDelay, MemoryObjectStore mounted) {
             image = disks;
-            MarkerObjects markers = new MarkerObjects(bucket, NODE, () -> image);
+            MarkerObjects markers = new MarkerObjects(mounted, NODE, () -> image);
             guard = new StoreGuard(markers, () -> image, MarkerRenewalTest.this::nowNs, deletionDelay);
             guard.onImage(disks);
             store = new ClusterStore(markers, guard);
@@ -93,8 +101,19 @@ class MarkerRenewalTest {
         void commit(ChangeTiering change) {
             Decision decision = TieringControl.decide(image, change, 7);
             assertThat(decision.error()).isNull();
-            image = decision.image();
-            guard.onImage(image);
+            for (Cluster broker : brokers) {
+                broker.image = decision.image();
+                broker.guard.onImage(broker.image);
+            }
+        }
+
+        /** Starts another broker with the same controller's log. */
+        Cluster join(MemoryObjectStore mounted) {
+            Cluster broker = new Cluster(image, DELAY, mounted);
+            broker.leadsController = false;
+            broker.brokers = brokers;
+            brokers.add(broker);
+            return broker;
         }
 
         Cluster copy() {
@@ -122,8 +141,10 @@ class MarkerRenewalTest {
         for (int i = 0; i < seconds; i++) {
             clock.advance(Duration.ofSeconds(1));
             for (Cluster cluster : clusters) {
-                cluster.keeper.run();
-                cluster.renewer.run(true);
+                if (cluster.leadsController) {
+                    cluster.keeper.run();
+                }
+                cluster.renewer.run(cluster.leadsController);
             }
         }
     }
@@ -294,6 +315,66 @@ class MarkerRenewalTest {
 
         restore(lost);
         assertChangesNothing(original, "adopt-store");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotAdoptAnotherStoreThroughOneBrokerWhileTheOthersUseTheCurrentOne(boolean earlierCopy)
+            throws IOException {
+        run(25, original);
+        MemoryObjectStore other = new MemoryObjectStore();
+        if (earlierCopy) {
+            for (var object : contents().entrySet()) {
+                other.put(object.getKey(), object.getValue());
+            }
+        }
+        run(30, original);
+        Cluster astray = original.join(other);
+
+        assertNeverAdopts(astray, original);
+
+        original.upload();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotAdoptAnUnmountedStoreAfterAllBrokersHaveRestarted(boolean onTheLeader) throws IOException {
+        run(25, original);
+        Cluster restarted = original.copy();
+        Cluster unmounted = restarted.join(new MemoryObjectStore());
+        unmounted.leadsController = onTheLeader;
+        restarted.leadsController = !onTheLeader;
+
+        assertNeverAdopts(unmounted, restarted);
+
+        restarted.upload();
+    }
+
+    private void assertNeverAdopts(Cluster broker, Cluster other) {
+        for (int second = 0; second < 100; second++) {
+            assertThatThrownBy(() -> broker.adopt(AdoptStoreRequest.newBuilder()))
+                    .hasFieldOrPropertyWithValue("code", ErrorCode.NOT_READY)
+                    .hasMessageContaining("Other brokers may still use");
+            run(1, broker, other);
+        }
+    }
+
+    @Test
+    void shouldRenewOnAnotherBrokerOnlyWhileTheControllersLeaderCannot() throws IOException {
+        run(5, original);
+        Cluster follower = original.join(bucket);
+        run(100, original, follower);
+        assertThat(original.image.tiering().renewal().getGeneration()).isEqualTo(11);
+
+        Cluster unmounted = original.join(new MemoryObjectStore());
+        unmounted.leadsController = true;
+        original.leadsController = false;
+        Cluster copy = original.copy();
+        run(100, copy, unmounted, follower, original);
+
+        follower.upload();
+        assertThat(original.image.tiering().renewal().getGeneration()).isBetween(20L, 21L);
+        assertChangesNothing(copy, "its disks are an earlier copy");
     }
 
     @Test

@@ -123,6 +123,7 @@ class RestTieringTest {
     private static void assertThatAnEmptyStoreCanBeAdopted(Api api, ClusterFixture cluster) {
         Api.eventually(() ->
                 assertThat(cluster.node(1).metric("gq_tier_marker_mismatch")).contains(1.0));
+        Api.eventually(() -> api.post(200, "/adopt-store", "{'dry_run':true}")); // once the renewals have stopped
         JsonNode plan = api.post(200, "/adopt-store", "{'dry_run':true}");
         assertThat(plan.get("state").asText()).isEqualTo("unmarked");
         api.post(400, "/adopt-store", "{'approved':{'location':'elsewhere','state':'unmarked'}}");
