@@ -14,6 +14,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs such as schema registries are ready once they have read a partition's last record, which may be a tombstone. */
 class CompactedLastRecordTest {
@@ -21,7 +23,7 @@ class CompactedLastRecordTest {
     private static final long PRODUCER = 7;
 
     private final CompactedPartition log = new CompactedPartition();
-    private final CompactionProposer proposer = log.proposer();
+    private CompactionProposer proposer = log.proposer();
 
     @BeforeEach
     void compactWithoutADirtyRatio() {
@@ -106,6 +108,47 @@ class CompactedLastRecordTest {
         checkAfter(Duration.ofSeconds(1));
 
         assertThat(log.records().values()).endsWith("c=1", "c=2", "c=3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCountTheActiveSegmentsAgeFromTheRecordAfterTheKeptOne(boolean transactional) throws IOException {
+        log.append("a=1");
+        if (transactional) {
+            write("b=1");
+            end(true);
+        } else {
+            log.append("b=1");
+        }
+        idle();
+        assertThat(log.machine().cleanTo()).isEqualTo(1);
+        log.crash(); // the next append does not close a segment that was opened again
+        proposer = log.proposer();
+
+        log.append("c=1");
+        log.append("c=2");
+        log.append("c=3");
+        checkAfter(Duration.ofSeconds(1));
+        checkAfter(Duration.ofSeconds(1));
+        assertThat(log.records().values()).endsWith("c=1", "c=2", "c=3");
+
+        idle();
+        assertThat(log.records().values()).containsExactly("a=1", "b=1", "c=2", "c=3");
+    }
+
+    @Test
+    void shouldKeepAYoungLastTombstoneAlthoughAnEarlierRecordIsOverdue() throws IOException {
+        limitLag(10_000);
+        log.append("a=1", "a=2");
+        checkAfter(Duration.ZERO);
+        log.clock.advance(Duration.ofSeconds(11));
+        log.append("b");
+
+        checkAfter(Duration.ZERO);
+        assertThat(log.machine().cleanTo()).isEqualTo(2);
+
+        checkAfter(Duration.ofSeconds(11));
+        assertThat(log.machine().cleanTo()).isEqualTo(3);
     }
 
     private void limitLag(long lagMsMax) {

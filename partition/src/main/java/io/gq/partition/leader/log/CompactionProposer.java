@@ -53,13 +53,14 @@ public final class CompactionProposer {
             return Optional.empty();
         }
         long dirtyFrom = Math.max(machine.cleanTo(), machine.logStartOffset());
-        boolean overdue = dirty.exceeds(dirtyFrom, policy.lagMsMax(), nowMs);
+        long overdueEnd = dirty.endOfOlder(dirtyFrom, policy.lagMsMax(), nowMs);
+        boolean overdue = overdueEnd > dirtyFrom;
         long wanted = Math.min(
                 Math.min(overdue ? machine.highWatermark() : closedEnd(nowMs), oldEnough(policy, nowMs)),
                 machine.queues().firstHeldOffset().orElse(Long.MAX_VALUE));
-        if (!overdue && wanted > dirtyFrom) {
+        if (wanted > overdueEnd) {
             // Some programs are ready only once they have read the last record, which may be a tombstone.
-            wanted = Math.min(wanted, lastRecord.compactionLimit(dirtyFrom));
+            wanted = Math.min(wanted, Math.max(overdueEnd, lastRecord.compactionLimit(dirtyFrom)));
         }
         if (!isDue(policy, overdue, dirtyFrom, wanted)) {
             return Optional.empty();
@@ -102,8 +103,11 @@ public final class CompactionProposer {
         if (segments.isEmpty()) {
             return highWatermark;
         }
-        long activeFrom = Math.max(segments.get(segments.size() - 1).baseOffset(), machine.cleanTo());
-        boolean aged = active.exceeds(activeFrom, machine.config().log().segmentMs(), nowMs);
+        long cleanTo = machine.cleanTo();
+        long activeFrom = Math.max(segments.get(segments.size() - 1).baseOffset(), cleanTo);
+        // The record that the previous compaction kept may be much older than the ones after it.
+        long agesFrom = cleanTo > 0 && activeFrom == cleanTo ? lastRecord.next(cleanTo) : activeFrom;
+        boolean aged = active.endOfOlder(agesFrom, machine.config().log().segmentMs(), nowMs) > agesFrom;
         return aged ? highWatermark : Math.min(activeFrom, highWatermark);
     }
 
@@ -116,22 +120,27 @@ public final class CompactionProposer {
     }
 
     /**
-     * How long the record at an offset has waited. Compacting early does no harm, so this broker's own clock also counts: a lone broker
+     * How long the records from an offset on have waited. Compacting early does no harm, so this broker's own clock also counts: a lone broker
      * has no agreed time for its first minutes.
      */
     private final class Waiting {
         private long offset = -1;
         private long sinceMs;
+        private long endOffset;
 
-        synchronized boolean exceeds(long first, long ageMs, OptionalLong nowMs) {
-            if (first >= machine.highWatermark()) {
-                return false;
+        /** Returns the end of the records that are older than that; {@code first} if there are none. */
+        synchronized long endOfOlder(long first, long ageMs, OptionalLong nowMs) {
+            long highWatermark = machine.highWatermark();
+            if (first >= highWatermark) {
+                return first;
             }
             if (first != offset) {
                 offset = first;
+                endOffset = highWatermark;
                 sinceMs = leader.clock().millis();
             }
-            return leader.clock().millis() - sinceMs > ageMs || endOfOlder(ageMs, nowMs) > first;
+            long byOwnClock = leader.clock().millis() - sinceMs > ageMs ? endOffset : first;
+            return Math.max(byOwnClock, CompactionProposer.this.endOfOlder(ageMs, nowMs));
         }
     }
 }

@@ -41,11 +41,8 @@ final class LastRecord {
                 limit = from;
                 break;
             }
-            ByteBuffer read = machine.read(searchedFrom - 1, 1).batches();
-            RecordBatch batch = RecordBatch.at(read, read.position());
-            if (!batch.control()
-                    && batch.recordsCount() > 0
-                    && !machine.transactions().isAborted(batch)) {
+            RecordBatch batch = batchAt(searchedFrom - 1);
+            if (hasRecords(batch)) {
                 // An imported batch may have no record at its last offset.
                 limit = batch.baseOffset() + batch.recordsCount() - 1;
                 break;
@@ -56,5 +53,32 @@ final class LastRecord {
         gapFrom = searchedFrom;
         gapTo = end;
         return limit;
+    }
+
+    /** Returns the offset of the first committed record after a kept one, or the offset at which the search stopped. Waits for the disk. */
+    long next(long kept) {
+        long end = machine.lastStableOffset();
+        long offset = Math.max(kept + 1, machine.logStartOffset());
+        long bytes = 0;
+        for (int batches = 0; offset < end && batches < SEARCH_BATCHES_MAX && bytes < SEARCH_BYTES_MAX; batches++) {
+            RecordBatch batch = batchAt(offset);
+            if (hasRecords(batch)) {
+                break;
+            }
+            offset = batch.nextOffset();
+            bytes += batch.sizeInBytes();
+        }
+        return offset;
+    }
+
+    private RecordBatch batchAt(long offset) {
+        ByteBuffer read = machine.read(offset, 1).batches();
+        return RecordBatch.at(read, read.position());
+    }
+
+    private boolean hasRecords(RecordBatch batch) {
+        return !batch.control()
+                && batch.recordsCount() > 0
+                && !machine.transactions().isAborted(batch);
     }
 }
