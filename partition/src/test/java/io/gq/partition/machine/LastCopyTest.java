@@ -166,6 +166,21 @@ class LastCopyTest {
     }
 
     @Test
+    void shouldRepairTheMiddleOfAnObjectThatOnlyAnEarlierLeaderSuspected() throws IOException {
+        Extent extent = uploaded(0);
+        byte[] flipped = log.store.get(nameOf(extent)).orElseThrow();
+        flipped[20] ^= 1;
+        log.store.put(nameOf(extent), ByteBuffer.wrap(flipped));
+        log.machine().tiers().suspect(extent);
+        log.restart();
+
+        settle();
+
+        assertThat(log.extents()).doesNotContain(extent);
+        assertEvictedAndIntact();
+    }
+
+    @Test
     void shouldRepairWhatASweepFindsWithoutAnEviction() throws IOException {
         damage(uploaded(1), Damage.MISSING);
         log.configure(config -> config.localRetention(null));

@@ -16,11 +16,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which records leave the brokers' disks, and proposes that. Thread-safe. */
-record Eviction(LeaderContext leader, TierLeader.Outside outside, LongConsumer relocate) {
+/** Decides which records leave the brokers' disks, and proposes that, for one term. Its evictions must not overlap. */
+final class Eviction {
 
     /** Lets other partitions have a turn, and keeps the time between a confirmation and its eviction short. */
     private static final int EXTENTS_MAX = 32;
+
+    /** The same for objects that are checked in full. */
+    private static final long DOWNLOAD_BYTES_MAX = 32 << 20;
+
+    private final LeaderContext leader;
+    private final long term;
+    private final TierLeader.Outside outside;
+    private final LongConsumer relocate;
+
+    /** The end of the last confirmed extent, so that one that is evicted in parts is downloaded only once. */
+    private volatile long checkedEnd;
+
+    Eviction(LeaderContext leader, long term, TierLeader.Outside outside, LongConsumer relocate) {
+        this.leader = leader;
+        this.term = term;
+        this.outside = outside;
+        this.relocate = relocate;
+    }
 
     /** Returns the offset below which the local retention no longer keeps records; at least the local start. */
     long target(RetentionPolicy local, OptionalLong agreedMs) {
@@ -66,11 +84,15 @@ record Eviction(LeaderContext leader, TierLeader.Outside outside, LongConsumer r
         TieredLog log = leader.machine().tiers();
         long start = leader.machine().localStartOffset();
         long confirmed = start;
+        long downloadedBytes = 0;
         for (Extent extent : log.catalogue().from(start, EXTENTS_MAX)) {
-            if (extent.firstOffset() >= offset) {
+            if (extent.firstOffset() >= offset || downloadedBytes >= DOWNLOAD_BYTES_MAX) {
                 break;
             }
-            Optional<String> damage = damage(log, extent);
+            // Only the memory of an earlier leader may have had the object as a suspect.
+            boolean inFull = extent.name().term() < term && extent.endOffset() > checkedEnd;
+            downloadedBytes += inFull ? extent.objectBytes() : 0;
+            Optional<String> damage = damage(log, extent, inFull);
             if (damage.isPresent()) {
                 log.suspect(extent);
                 if (confirmed == start) {
@@ -79,6 +101,7 @@ record Eviction(LeaderContext leader, TierLeader.Outside outside, LongConsumer r
                 break;
             }
             confirmed = extent.endOffset();
+            checkedEnd = Math.max(checkedEnd, confirmed);
         }
         try {
             outside.claim().check();
@@ -89,9 +112,10 @@ record Eviction(LeaderContext leader, TierLeader.Outside outside, LongConsumer r
     }
 
     /** A suspect may have an intact end. */
-    private static Optional<String> damage(TieredLog log, Extent extent) {
-        return log.isSuspect(extent)
-                ? Optional.of("The object " + log.objects().locationOf(extent.name()) + " awaits its repair.")
-                : log.objects().damageAtEnd(extent);
+    private static Optional<String> damage(TieredLog log, Extent extent, boolean inFull) {
+        if (log.isSuspect(extent)) {
+            return Optional.of("The object " + log.objects().locationOf(extent.name()) + " awaits its repair.");
+        }
+        return inFull ? log.objects().damageAnywhere(extent) : log.objects().damageAtEnd(extent);
     }
 }
