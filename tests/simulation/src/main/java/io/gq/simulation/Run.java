@@ -4,6 +4,7 @@ import io.gq.simulation.cluster.Cluster;
 import io.gq.simulation.cluster.ClusterCertificates;
 import io.gq.simulation.cluster.Nemesis;
 import io.gq.simulation.workload.Client;
+import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.Workloads;
 import io.gq.simulation.workload.admin.ClusterAudit;
@@ -98,6 +99,9 @@ final class Run {
         stage.stop();
         awaitReady();
         stage.awaitActors(PROGRESS_MAX);
+        if (cluster.startedWithWrongClock()) {
+            process.pause(Stage.CLOCK_SETTLING); // until then, that broker rejects delays and schedules
+        }
 
         workloads.forEach((name, workload) -> stage.spawn(name, workload::verify));
         stage.awaitActors(PROGRESS_MAX);

@@ -88,6 +88,11 @@ public final class Cluster {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Whether a broker has run with a wrong clock from its start, so that it may never have had a time that it can trust. */
+    public boolean startedWithWrongClock() {
+        return machines.stream().anyMatch(Machine::startedWithWrongClock);
+    }
+
     public boolean clockHasJumped() {
         return machines.stream().anyMatch(Machine::clockHasJumped);
     }

@@ -49,6 +49,7 @@ final class Machine {
     private @Nullable Broker broker;
     private long clockOffsetMs;
     private boolean clockHasJumped;
+    private boolean startedWithWrongClock;
     private int holds;
 
     Machine(
@@ -124,6 +125,10 @@ final class Machine {
         return clockHasJumped;
     }
 
+    boolean startedWithWrongClock() {
+        return startedWithWrongClock;
+    }
+
     /** Keeps the broker from being started until {@link #release}. */
     void hold() {
         holds++;
@@ -172,6 +177,7 @@ final class Machine {
         SimulatedProcess started = world.start(toString());
         process = started;
         broker = null;
+        startedWithWrongClock = clockOffsetMs != 0;
         started.onExit(() -> world.timeline().after(RESTART_DELAY.toNanos(), this::start));
         started.execute(() -> run(started));
     }

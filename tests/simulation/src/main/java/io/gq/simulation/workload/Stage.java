@@ -11,6 +11,9 @@ import java.util.random.RandomGenerator;
  */
 public interface Stage {
 
+    /** After its clock has jumped, a broker distrusts it for this long. */
+    Duration CLOCK_SETTLING = Duration.ofMinutes(5);
+
     /** The only source of randomness that a workload may use. */
     RandomGenerator random();
 

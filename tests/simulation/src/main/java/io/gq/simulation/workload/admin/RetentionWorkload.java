@@ -32,9 +32,6 @@ public final class RetentionWorkload implements Workload {
 
     private static final int LIFTED_TOPICS = 2;
 
-    /** After its clock has jumped, a broker deletes nothing by age for this long. */
-    private static final Duration CLOCK_SETTLING = Duration.ofMinutes(5);
-
     private final Stage stage;
     private final List<Topic> lifted = new ArrayList<>();
     private final Map<TopicPartition, NavigableMap<Long, String>> kept = new TreeMap<>();
@@ -103,7 +100,7 @@ public final class RetentionWorkload implements Workload {
             lifted.forEach(topic -> send(producer, topic.partition(0)).orThrow());
             long offset = send(producer, limited).orThrow().offset();
             LogReader reader = new LogReader(router, limited);
-            for (long end = stage.nanoTime() + CLOCK_SETTLING.toNanos();
+            for (long end = stage.nanoTime() + Stage.CLOCK_SETTLING.toNanos();
                     reader.startOffset() <= offset && stage.nanoTime() < end; ) {
                 stage.pause(Duration.ofSeconds(2));
             }
