@@ -52,6 +52,8 @@ class CompactionTest {
             BrokerProcess away = topics.followers("away", 0).get(0);
             away.terminate();
             producer.sendAndWait(ProducerRecord.of("away", Topics.bytes("deleted"), null));
+            // The first compaction may spare the last record, and later ones wait for the replica that is away.
+            producer.sendAndWait(ProducerRecord.ofText("away", "hot", "first"));
             topics.alter("away", EAGER);
             BrokerProcess leader = topics.leader("away", 0);
             await().atMost(LONG)
