@@ -157,11 +157,12 @@ class DryRunMethodsTest {
             Security/DeleteTenant PASSED name: "acme"
             """;
 
-    /** One broker can be neither drained nor removed, and has nothing to recover. */
+    /** One broker can be neither drained nor removed, and has nothing to recover and no store to adopt. */
     private static final String DRY_FIELDS = """
             Admin/CreateTopic OK name: "fresh" validate_only: true
             Admin/DeleteRecords OK topic: "mail-dead" validate_only: true
             Admin/RecoverPartition NOTHING_TO_RECOVER topic: "logs" validate_only: true
+            Admin/AdoptStore INVALID_REQUEST validate_only: true
             Admin/FinalizeUpgrade OK validate_only: true
             Config/Alter OK change {set {key: "logging.level" value: "debug"} validate_only: true}
             Issuers/Put OK issuer {alias: "fresh" $ISSUER} validate_only: true
@@ -199,6 +200,7 @@ class DryRunMethodsTest {
             removeBroker 409 POST /brokers/1/remove {'dry_run':true}
             rebalance 200 POST /rebalance {'dry_run':true}
             recoverPartition 409 POST /topics/logs/partitions/0/recover {'dry_run':true}
+            adoptStore 400 POST /adopt-store {'dry_run':true}
             finalizeUpgrade 200 POST /finalize-upgrade {'dry_run':true}
             """;
 
