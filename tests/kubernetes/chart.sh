@@ -81,6 +81,12 @@ check_platforms() {
   passed "the values for AWS and OpenShift reach the objects"
 }
 
+# lacks_pods <selector>
+lacks_pods() {
+  local found
+  found=$(kubectl get pods --selector "$1" -o name) && [ -z "$found" ]
+}
+
 # The annotations are those that cert-manager puts on its secret.
 check_reissue() {
   enter dry-reissue
@@ -90,7 +96,10 @@ check_reissue() {
   rejected "both CAs in security.trustBundle" change --set security.certManager.issuerRef.name=new
   rejected "settings.peer_identities: [gq-broker, renamed]" change --set security.peerIdentity=renamed
   quietly change --set 'security.trustBundle.secret=authorities,settings.peer_identities={gq-broker,renamed}'
-  quietly kubectl delete pods gq-{1..3}
+  # kubectl's own wait can miss the deletion of a pod that is immediately created again.
+  quietly kubectl label pods gq-{1..3} replaced=soon
+  quietly kubectl delete pods gq-{1..3} --wait=false
+  await "the old pods to stop" lacks_pods replaced=soon
   await "the restart" settled 3
   quietly change --set security.certManager.issuerRef.name=new,security.peerIdentity=renamed
   quietly helm uninstall gq
