@@ -10,6 +10,7 @@ import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.LogPosition;
+import io.gq.raft.disk.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -53,6 +54,32 @@ final class MembershipChangesTest {
             cluster.awaitWords(group, List.of("a", "b"));
             assertThat(cluster.awaitLeader(group).group(group).members().voters())
                     .containsExactlyInAnyOrderElementsOf(cluster.peers());
+        }
+    }
+
+    /** The state after a replica has installed a snapshot, and was reopened before the leader heard of it. */
+    @Test
+    void shouldAdmitAReplicaToAnIdleGroupIfItLacksNothingAndMissedTheFirstNotice() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3)) {
+            GroupId group = cluster.create();
+            TestCluster.Host leader = cluster.lead(group, 1);
+            TestCluster.Host joining = cluster.host(3);
+            joining.stop();
+            cluster.get(leader.group(group).dismiss(joining.self.node(), TestCluster.LONG));
+            cluster.write(group, "a");
+            cluster.get(leader.group(group).checkpoint(TestCluster.LONG));
+            Directories.delete(joining.groupDirectory(group));
+            Directories.delete(joining.machineDirectory(group));
+            TestCluster.copy(leader.groupDirectory(group), joining.groupDirectory(group));
+            TestCluster.copy(leader.machineDirectory(group), joining.machineDirectory(group));
+            joining.start();
+
+            CompletableFuture<Void> admission = leader.group(group).admit(joining.self, TestCluster.LONG);
+            await().until(() -> joining.raft.lastAppendNanos(leader.self.node()).isPresent());
+            joining.open(group, List.of());
+
+            cluster.get(admission);
+            assertThat(leader.group(group).members().voters()).contains(joining.self);
         }
     }
 

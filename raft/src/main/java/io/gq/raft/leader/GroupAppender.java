@@ -241,7 +241,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     }
 
     private void suspendOrArm() {
-        boolean busy = search != null || snapshot.isOpen() || hasPendingDataRequests();
+        boolean busy = search != null || snapshot.isOpen() || snapshot.isOwed() || hasPendingDataRequests();
         if (busy || !idle.trySuspend()) {
             arm(waitMs());
             return;
@@ -274,8 +274,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                 return;
             }
             boolean ask = (search != null && !asked) || window.isProbeDue();
-            boolean more = search == null && !window.isProbing() && hasAppendEntries();
-            if (more) {
+            boolean steady = search == null && !window.isProbing();
+            boolean more = steady && hasAppendEntries();
+            if (more || (steady && snapshot.isOwed())) {
                 snapshot.ask();
             }
             holdingBack = more

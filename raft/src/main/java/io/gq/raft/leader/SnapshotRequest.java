@@ -60,6 +60,13 @@ final class SnapshotRequest {
         return asked;
     }
 
+    /** Ratis promotes a new member only after it has answered a notice, even if it lacks no entry. */
+    boolean isOwed() {
+        FollowerInfo follower = appender.getFollower();
+        return !follower.hasAttemptedToInstallSnapshot()
+                && appender.getLeaderState().isFollowerBootstrapping(follower);
+    }
+
     /** Asks where the follower needs it and was not asked yet. */
     void ask() {
         if (asked) {
