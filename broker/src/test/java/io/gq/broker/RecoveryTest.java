@@ -21,6 +21,7 @@ import io.gq.proto.v1.ProduceResponse;
 import io.gq.proto.v1.RecoverPartitionRequest;
 import io.gq.proto.v1.RecoverPartitionResponse;
 import io.gq.proto.v1.TopicRef;
+import io.gq.testing.FileDamage;
 import io.gq.testing.Ports;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -30,7 +31,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole node, alone: nobody can take its replicas in anew, so each torn log is an operator's to decide about. */
+/** A whole node, alone: no other replica can rebuild a corrupt log, so an operator has to recover it. */
 @Timeout(120)
 class RecoveryTest {
 
@@ -54,7 +54,7 @@ class RecoveryTest {
     Path dir;
 
     @Test
-    void shouldServeAllRecordsAgainWhenAnOperatorTrustsWhatIsWhole() throws Exception {
+    void shouldServeTheIntactRecordsAgainWhenAnOperatorTrustsThem() throws Exception {
         run(channel -> {
             await().atMost(Duration.ofSeconds(30))
                     .ignoreException(StatusRuntimeException.class)
@@ -76,17 +76,17 @@ class RecoveryTest {
                 assertThat(produce(channel).getBaseOffset()).isEqualTo(offset);
             }
         });
-        tear(dir.resolve("controller/raft/groups"));
-        tear(dir.resolve("raft/groups"));
+        Files.delete(dir.resolve("controller/raft/synced-ends"));
+        FileDamage.flipLastByte(openLog(dir.resolve("raft/groups")));
 
         run(channel -> {
             recover(channel, TopicPartition.CONTROLLER);
             RecoverPartitionResponse recovered = recover(channel, ORDERS);
 
-            assertThat(recovered.getReplicas(0).getLogEndOffset()).isEqualTo(3);
+            assertThat(recovered.getReplicas(0).getLogEndOffset()).isEqualTo(2);
             assertThat(recovered.getReplicas(0).getDamaged()).isTrue();
-            await().atMost(Duration.ofSeconds(30)).until(() -> endOffset(channel) == 3);
-            assertThat(produce(channel).getBaseOffset()).isEqualTo(3);
+            await().atMost(Duration.ofSeconds(30)).until(() -> endOffset(channel) == 2);
+            assertThat(produce(channel).getBaseOffset()).isEqualTo(2);
             await("the versions that the recovery may have lost are skipped")
                     .until(() -> BrokerGrpc.newBlockingStub(channel)
                                     .metadata(MetadataRequest.getDefaultInstance())
@@ -201,13 +201,11 @@ class RecoveryTest {
         return response;
     }
 
-    /** A later block of the last write reached the disk, the first did not. */
-    private static void tear(Path groups) throws IOException {
+    private static Path openLog(Path groups) throws IOException {
         try (Stream<Path> files = Files.walk(groups)) {
-            Path log = files.filter(file -> file.getFileName().toString().startsWith("log_inprogress"))
+            return files.filter(file -> file.getFileName().toString().startsWith("log_inprogress"))
                     .findFirst()
                     .orElseThrow();
-            Files.write(log, new byte[] {0, 0, 0, 7}, StandardOpenOption.APPEND);
         }
     }
 }

@@ -183,7 +183,16 @@ final class OpenGroups {
         takeOut(hosted);
         wal.restore(hosted.id());
         RecoveredLog log = RecoveredLog.read(
-                hosted.currentDirectory(), config.storedEntryBytesMax(), config.syncedLog(), environment.files());
+                hosted.currentDirectory(),
+                config.storedEntryBytesMax(),
+                wal.ends().acknowledgedEnd(hosted.id()),
+                config.syncedLog(),
+                environment.files());
+        wal.ends()
+                .openLog(
+                        hosted.id(),
+                        log.tail().endIndex(),
+                        machine.checkpointed().index());
         log.continueFrom(machine.checkpointed());
         hosted.renew(
                 new RatisStateMachine(hosted.id(), machine, log, hosted.proposals(), config, environment, owner),

@@ -283,7 +283,12 @@ public final class RaftHost implements GroupHost {
     }
 
     private RecoveredLog readLog(GroupId group) throws IOException, DamagedReplicaException {
-        return RecoveredLog.read(current(group), config.storedEntryBytesMax(), config.syncedLog(), environment.files());
+        return RecoveredLog.read(
+                current(group),
+                config.storedEntryBytesMax(),
+                ends.acknowledgedEnd(group),
+                config.syncedLog(),
+                environment.files());
     }
 
     /** Gets a group's files ready, and returns its log. */
@@ -327,8 +332,7 @@ public final class RaftHost implements GroupHost {
                 throw new DamagedReplicaException(
                         "the checkpoint " + position + " precedes the start of the log at index " + tail.startIndex());
             }
-            ends.checkLog(group, Math.max(tail.endIndex(), position.index() + 1));
-            ends.raiseLog(group, tail.endIndex());
+            ends.openLog(group, tail.endIndex(), position.index());
             log.continueFrom(position);
             GroupOwner owner = new GroupOwner(groups, distrusted, environment);
             HostedGroup hosted =

@@ -119,11 +119,11 @@ public final class StoredGroups {
      *
      * @throws DamagedReplicaException where anything is missing or does not fit its checksum: what and where
      */
-    public LogTail log(GroupId group) throws IOException, DamagedReplicaException {
+    public LogTail log(StorageFiles files, GroupId group) throws IOException, DamagedReplicaException {
         Path current = directory.resolve("groups").resolve(group.toString()).resolve("current");
         if (!Files.isDirectory(current)) {
             throw new DamagedReplicaException("the Raft log " + current + " is missing");
         }
-        return RaftLogFiles.verify(current, entryBytesMax);
+        return RaftLogFiles.verify(current, entryBytesMax, ends(files).acknowledgedEnd(group));
     }
 }

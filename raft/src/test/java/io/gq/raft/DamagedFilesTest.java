@@ -146,7 +146,7 @@ final class DamagedFilesTest {
         try {
             groups.walRecords(files);
             groups.state(replica.group);
-            groups.checkEnd(files, replica.group, groups.log(replica.group), LogPosition.NONE);
+            groups.checkEnd(files, replica.group, groups.log(files, replica.group), LogPosition.NONE);
             return true;
         } catch (DamagedReplicaException e) {
             return false;

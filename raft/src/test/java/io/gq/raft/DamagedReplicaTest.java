@@ -12,6 +12,7 @@ import io.gq.core.replication.Leadership;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.PayloadExtent;
 import io.gq.raft.disk.Directories;
+import io.gq.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,23 +36,42 @@ final class DamagedReplicaTest {
     Path directory;
 
     @Test
-    void shouldBeLedWithAllRecordsWhenTheLastWriteOfTwoWasTornAndAnOperatorTrustsThem() throws Exception {
+    void shouldBeLedWithoutAnOperatorWhenOnlyALaterBlockOfTheLastWriteReachedEachDisk() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3)) {
+            GroupId group = cluster.create();
+            cluster.write(group, "+before");
+            cluster.awaitWords(group, List.of("+before"));
+            cluster.hosts.values().forEach(TestCluster.Host::stop);
+
+            for (TestCluster.Host host : cluster.hosts.values()) {
+                loseFirstBlockOfLastWrite(openLog(host, group));
+                host.start();
+                host.open(group, List.of());
+            }
+
+            cluster.write(group, "after");
+            cluster.awaitWords(group, List.of("+before", "after"));
+        }
+    }
+
+    @Test
+    void shouldBeLedWithAllRecordsWhenTheLastEntryOfTwoIsCorruptAndAnOperatorTrustsThem() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3)) {
             GroupId group = cluster.create();
             List<String> words = TestCluster.words("+w", 5);
             words.forEach(word -> cluster.write(group, word));
             cluster.awaitWords(group, words);
             cluster.hosts.values().forEach(TestCluster.Host::stop);
-            List<TestCluster.Host> torn = List.of(cluster.host(2), cluster.host(3));
-            for (TestCluster.Host host : torn) {
-                loseFirstBlockOfLastWrite(host.groupDirectory(group).resolve("current"));
+            List<TestCluster.Host> corrupt = List.of(cluster.host(2), cluster.host(3));
+            for (TestCluster.Host host : corrupt) {
+                FileDamage.flipLastByte(openLog(host, group));
             }
 
             for (TestCluster.Host host : cluster.hosts.values()) {
                 host.start();
             }
             cluster.host(1).open(group, List.of());
-            for (TestCluster.Host host : torn) {
+            for (TestCluster.Host host : corrupt) {
                 assertDamaged(host, group);
                 assertDamaged(host, group);
                 host.stop();
@@ -59,15 +79,15 @@ final class DamagedReplicaTest {
                 assertDamaged(host, group);
                 assertThat(host.home.resolve("raft/damaged")).as("needed").doesNotExist();
             }
-            TestCluster.Host voter = torn.get(0);
+            TestCluster.Host voter = corrupt.get(0);
             assertThat(voter.raft.distrusted().why(group))
-                    .hasValueSatisfying(why -> assertThat(why.reason()).contains("bytes after the last entry"));
+                    .hasValueSatisfying(why -> assertThat(why.reason()).contains("corrupt"));
             DistrustedHolding holding = voter.raft.distrusted().holding(group, ALL_WHOLE);
             voter.raft.distrusted().trust(group, holding.last(), ALL_WHOLE);
             voter.open(group, List.of());
             cluster.write(group, "after");
 
-            TestCluster.Host rebuilt = torn.get(1);
+            TestCluster.Host rebuilt = corrupt.get(1);
             RatisGroup leading = cluster.awaitLeader(group).group(group);
             LogPosition dismissal = cluster.get(leading.dismiss(rebuilt.self.node(), TestCluster.LONG));
             rebuilt.raft.openEmpty(group, dismissal, rebuilt);
@@ -248,11 +268,14 @@ final class DamagedReplicaTest {
     }
 
     /** What a power loss may leave of a write over several blocks, which nobody acknowledged: a later one without the first. */
-    private static void loseFirstBlockOfLastWrite(Path current) throws IOException {
-        Path log = Directories.list(current).stream()
+    private static Path openLog(TestCluster.Host host, GroupId group) {
+        return Directories.list(host.groupDirectory(group).resolve("current")).stream()
                 .filter(file -> file.getFileName().toString().startsWith("log_inprogress"))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    private static void loseFirstBlockOfLastWrite(Path log) throws IOException {
         byte[] before = Files.readAllBytes(log);
         int used = before.length;
         while (before[used - 1] == 0) {

@@ -294,7 +294,7 @@ final class FoundingTest {
 
         assertThat(second.raft.presence(group)).isEqualTo(Presence.DISTRUSTED);
         assertThat(new StoredGroups(raft, Feature.LEVEL_KNOWN, RaftConfig.partitions())
-                        .log(group)
+                        .log(new NioStorageFiles(), group)
                         .endIndex())
                 .isEqualTo(2);
     }

@@ -15,6 +15,7 @@ import io.gq.raft.TestCluster.Host;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.LogSalvage;
 import io.gq.raft.disk.RaftLogFiles;
+import io.gq.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,13 +147,14 @@ final class SurvivorTest {
     }
 
     @Test
-    void shouldRestartATornLogAfterItsCheckpointAndRepeatAnInterruptedRestart() throws Exception {
+    void shouldRestartACorruptLogAfterItsCheckpointAndRepeatAnInterruptedRestart() throws Exception {
         writeEverywhere();
         cluster.get(survivor.group(group).checkpoint(TestCluster.LONG));
         cluster.write(group, "c");
-        survivor.awaitWords(group, List.of("a", "+b", "c"));
+        cluster.write(group, "lost");
+        survivor.awaitWords(group, List.of("a", "+b", "c", "lost"));
         cluster.hosts.values().forEach(Host::stop);
-        Files.write(current(survivor).resolve("log_inprogress_0"), new byte[] {0, 0, 7}, StandardOpenOption.APPEND);
+        FileDamage.flipLastByte(current(survivor).resolve("log_inprogress_0"));
         survivor.start();
         assertRejected(ErrorCode.REPLICA_DAMAGED, () -> survivor.open(group, List.of()));
         long interrupted = History.startAfter(0, survivor.self.node());

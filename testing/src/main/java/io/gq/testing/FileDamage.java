@@ -3,7 +3,9 @@ package io.gq.testing;
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The ways in which a disk damages a file at rest. */
@@ -16,6 +18,21 @@ public enum FileDamage {
     CUT,
     /** The file is missing. */
     DELETE;
+
+    /** Flips a bit in the last byte that is not zero. In a Raft log, that byte belongs to the checksum of the last entry. */
+    public static void flipLastByte(Path file) {
+        try {
+            byte[] bytes = Files.readAllBytes(file);
+            int last = bytes.length - 1;
+            while (bytes[last] == 0) {
+                last--;
+            }
+            bytes[last] ^= (byte) (bytes[last] == 1 ? 2 : 1);
+            Files.write(file, bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /** @param position below the file's size */
     public void apply(StorageFiles files, Path path, int position) throws IOException {

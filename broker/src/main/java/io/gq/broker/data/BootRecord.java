@@ -78,15 +78,12 @@ public final class BootRecord {
         if (!files.exists(file)) {
             return List.of();
         }
-        String text = DurableFiles.read(files, file);
-        int crcAt = text.lastIndexOf("crc32c=");
-        if (!text.startsWith(MAGIC)
-                || crcAt < 0
-                || !text.substring(crcAt).trim().equals("crc32c=" + DurableFiles.crc(text.substring(0, crcAt)))) {
+        String text = DurableFiles.checked(DurableFiles.read(files, file)).orElse("");
+        if (!text.startsWith(MAGIC)) {
             LOG.warn("ignoring corrupt boot record file={}", file);
             return List.of();
         }
-        return text.substring(0, crcAt).lines().toList();
+        return text.lines().toList();
     }
 
     /** From now on there may be something that is not synced. Durable when it returns. */

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /** Small text files that are there whole or not at all. */
@@ -29,6 +30,15 @@ final class DurableFiles {
     /** Replaces invalid characters, so that the file fails its checksum. */
     static String read(StorageFiles files, Path file) throws IOException {
         return new String(files.readAll(file), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the text before its last line, or empty unless that line is {@code crc32c=} with the checksum of that text. */
+    static Optional<String> checked(String text) {
+        int crcAt = text.lastIndexOf("crc32c=");
+        String body = text.substring(0, Math.max(crcAt, 0));
+        return text.substring(body.length()).trim().equals("crc32c=" + crc(body))
+                ? Optional.of(body)
+                : Optional.empty();
     }
 
     /** Eight hexadecimal digits. */

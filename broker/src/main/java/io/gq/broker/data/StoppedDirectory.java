@@ -2,12 +2,16 @@ package io.gq.broker.data;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.io.NioStorageFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** The data directory of a broker that does not run, and cannot be started before this is closed. */
@@ -54,6 +58,32 @@ public final class StoppedDirectory implements Closeable {
     /** @throws BrokerException as {@link #clusterId} */
     public int featureLevel() {
         return meta().featureLevel();
+    }
+
+    /**
+     * Describes the damage to the files without which the next start distrusts replicas.
+     *
+     * @throws BrokerException as {@link #clusterId}
+     */
+    public List<String> damagedRecords() {
+        List<String> damage = new ArrayList<>();
+        for (String name : List.of(BootRecord.NAME, StorageAges.NAME)) {
+            Path file = path.resolve(name);
+            try {
+                if (DurableFiles.checked(DurableFiles.read(new NioStorageFiles(), file))
+                        .isEmpty()) {
+                    damage.add(file + " is corrupt");
+                }
+            } catch (NoSuchFileException e) {
+                // Ages are stored only once another broker has responded.
+                if (name.equals(BootRecord.NAME) && featureLevel() > Feature.LEVEL_FIRST) {
+                    damage.add(file + " is missing");
+                }
+            } catch (IOException e) {
+                damage.add(file + ": " + e);
+            }
+        }
+        return damage;
     }
 
     private MetaFile meta() {

@@ -108,15 +108,12 @@ public final class StorageAges {
             return;
         }
         try {
-            String text = DurableFiles.read(files, file);
-            int crcAt = text.lastIndexOf("crc32c=");
-            if (!text.startsWith(MAGIC)
-                    || crcAt < 0
-                    || !text.substring(crcAt).trim().equals("crc32c=" + DurableFiles.crc(text.substring(0, crcAt)))) {
+            String text = DurableFiles.checked(DurableFiles.read(files, file)).orElse("");
+            if (!text.startsWith(MAGIC)) {
                 throw new IOException("checksum mismatch");
             }
             boolean first = true;
-            for (String line : text.substring(MAGIC.length(), crcAt).lines().toList()) {
+            for (String line : text.substring(MAGIC.length()).lines().toList()) {
                 int equals = line.indexOf('=');
                 PeerId storage = PeerId.parse(line.substring(0, Math.max(equals, 0)));
                 long age = Long.parseLong(line.substring(equals + 1));

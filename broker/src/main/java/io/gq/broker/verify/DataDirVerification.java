@@ -81,7 +81,11 @@ public final class DataDirVerification {
         try {
             Optional<String> clusterId = directory.clusterId();
             level = directory.featureLevel();
-            found("meta", file, clusterId.map(id -> "cluster " + id).orElse("not in a cluster yet"), List.of());
+            found(
+                    "meta",
+                    file,
+                    clusterId.map(id -> "cluster " + id).orElse("not in a cluster yet"),
+                    directory.damagedRecords());
             return clusterId;
         } catch (BrokerException e) {
             found("meta", file, "", List.of(String.valueOf(e.getMessage())));
@@ -119,7 +123,7 @@ public final class DataDirVerification {
                 return ClusterImage.EMPTY;
             }
             groups.state(group);
-            LogTail tail = groups.log(group);
+            LogTail tail = groups.log(files, group);
             groups.checkEnd(files, group, tail, controller.open(tail));
             for (Entry entry : tail.commands()) {
                 controller.apply(entry); // committed or not: only for the names of new topics
@@ -183,7 +187,7 @@ public final class DataDirVerification {
             if (state.equals("CREATING") || state.equals("DELETING")) {
                 summary = state.equals("CREATING") ? "incomplete, will be created again" : "being deleted";
             } else {
-                LogTail tail = groups.log(group);
+                LogTail tail = groups.log(files, group);
                 summary = "log [" + tail.startIndex() + "," + tail.endIndex() + ")";
                 if (tables == null) {
                     damage.add("records not checked because the state store is unreadable");

@@ -15,9 +15,9 @@ import io.gq.core.replication.Leadership;
 import io.gq.core.replication.LogPosition;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.raft.Presence;
+import io.gq.testing.FileDamage;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,12 +98,12 @@ class ReplicaOpeningTest {
 
     /** As after a power loss of all machines, with an operator who lets the more complete of the two vote. */
     @Test
-    void shouldBeLedAgainWhenTwoOfThreeWereTornAndOneIsTrusted() throws Exception {
+    void shouldBeLedAgainWhenTwoOfThreeAreCorruptAndOneIsTrusted() throws Exception {
         List<NodeId> all = List.of(new NodeId(1), new NodeId(2), THIRD);
         all.forEach(trio::stop);
         for (NodeId node : all) {
             if (node.value() > 1) {
-                Files.write(trio.logFile(node), new byte[] {0, 0, 0, 7}, StandardOpenOption.APPEND);
+                FileDamage.flipLastByte(trio.logFile(node));
             }
             trio.start(node);
         }

@@ -29,9 +29,14 @@ public final class DurableLog {
      * @return what the disk has as well
      */
     public static LogTail read(
-            Path directory, int entryBytesMax, boolean synced, StorageFiles files, RaftLogFiles.Visitor visitor)
+            Path directory,
+            int entryBytesMax,
+            long acknowledgedEnd,
+            boolean synced,
+            StorageFiles files,
+            RaftLogFiles.Visitor visitor)
             throws IOException, DamagedReplicaException {
-        LogTail tail = read(directory, entryBytesMax, visitor);
+        LogTail tail = read(directory, entryBytesMax, acknowledgedEnd, visitor);
         if (synced) {
             List<RaftLogFiles.Segment> segments = RaftLogFiles.segments(directory);
             if (!segments.isEmpty() && segments.get(segments.size() - 1).open()) {
@@ -42,10 +47,10 @@ public final class DurableLog {
         return tail;
     }
 
-    private static LogTail read(Path directory, int entryBytesMax, RaftLogFiles.Visitor visitor)
+    private static LogTail read(Path directory, int entryBytesMax, long acknowledgedEnd, RaftLogFiles.Visitor visitor)
             throws IOException, DamagedReplicaException {
         try {
-            return RaftLogFiles.read(directory, entryBytesMax, visitor);
+            return RaftLogFiles.read(directory, entryBytesMax, acknowledgedEnd, visitor);
         } catch (FileSystemException e) {
             throw e; // of names, permissions and the like
         } catch (IOException e) {

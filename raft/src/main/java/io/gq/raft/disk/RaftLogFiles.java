@@ -63,11 +63,14 @@ public final class RaftLogFiles {
 
     /** Told of everything that was found whole, in the order of the log. */
     public interface Visitor {
+        Visitor NONE = (segment, position, end, entry) -> {};
+
         void entry(Segment segment, int position, int end, LogEntryProto entry);
     }
 
     private final Path directory;
     private final int entryBytesMax;
+    private final long acknowledgedEnd;
     private final Visitor visitor;
     private final Mode mode;
     private final List<Entry> commands = new ArrayList<>();
@@ -75,9 +78,10 @@ public final class RaftLogFiles {
     private long nextIndex;
     private long lastTerm;
 
-    private RaftLogFiles(Path directory, int entryBytesMax, Visitor visitor, Mode mode) {
+    private RaftLogFiles(Path directory, int entryBytesMax, long acknowledgedEnd, Visitor visitor, Mode mode) {
         this.directory = directory;
         this.entryBytesMax = entryBytesMax;
+        this.acknowledgedEnd = acknowledgedEnd;
         this.visitor = visitor;
         this.mode = mode;
     }
@@ -130,16 +134,13 @@ public final class RaftLogFiles {
      * Reads a group's files. A torn last write is cut off; nothing else is changed.
      *
      * @param directory the group's {@code current} directory
+     * @param acknowledgedEnd as {@link SyncedEnds#acknowledgedEnd}
      * @return the log's content
      * @throws DamagedReplicaException where something is missing or does not fit its checksum
      */
-    public static LogTail read(Path directory, int entryBytesMax) throws IOException, DamagedReplicaException {
-        return read(directory, entryBytesMax, (segment, position, end, entry) -> {});
-    }
-
-    static LogTail read(Path directory, int entryBytesMax, Visitor visitor)
+    public static LogTail read(Path directory, int entryBytesMax, long acknowledgedEnd, Visitor visitor)
             throws IOException, DamagedReplicaException {
-        return new RaftLogFiles(directory, entryBytesMax, visitor, Mode.OPEN).read();
+        return new RaftLogFiles(directory, entryBytesMax, acknowledgedEnd, visitor, Mode.OPEN).read();
     }
 
     /**
@@ -147,8 +148,9 @@ public final class RaftLogFiles {
      *
      * @throws DamagedReplicaException as {@link #read}
      */
-    public static LogTail verify(Path directory, int entryBytesMax) throws IOException, DamagedReplicaException {
-        return new RaftLogFiles(directory, entryBytesMax, (segment, position, end, entry) -> {}, Mode.VERIFY).read();
+    public static LogTail verify(Path directory, int entryBytesMax, long acknowledgedEnd)
+            throws IOException, DamagedReplicaException {
+        return new RaftLogFiles(directory, entryBytesMax, acknowledgedEnd, Visitor.NONE, Mode.VERIFY).read();
     }
 
     /**
@@ -159,7 +161,7 @@ public final class RaftLogFiles {
      */
     public static LogTail readWhole(Path directory, int entryBytesMax, Visitor visitor)
             throws IOException, DamagedReplicaException {
-        return new RaftLogFiles(directory, entryBytesMax, visitor, Mode.SALVAGE).read();
+        return new RaftLogFiles(directory, entryBytesMax, SyncedEnds.UNKNOWN_END, visitor, Mode.SALVAGE).read();
     }
 
     /** Returns the entries of one sealed file. */
@@ -167,7 +169,7 @@ public final class RaftLogFiles {
             throws IOException, DamagedReplicaException {
         List<LogEntryProto> entries = new ArrayList<>();
         Visitor collect = (segment, position, end, entry) -> entries.add(entry);
-        new RaftLogFiles(Directories.parent(file), entryBytesMax, collect, Mode.VERIFY)
+        new RaftLogFiles(Directories.parent(file), entryBytesMax, SyncedEnds.UNKNOWN_END, collect, Mode.VERIFY)
                 .readSegment(segment(file).orElseThrow(), true);
         return entries;
     }
@@ -269,6 +271,9 @@ public final class RaftLogFiles {
             return; // created, but nothing was written yet
         }
         if (commonPrefix(bytes) < MAGIC.length) {
+            if (dropTorn(segment, 0, segment.startIndex() >= acknowledgedEnd)) {
+                return;
+            }
             throw damaged(file, "magic", "different", "RaftLog1");
         }
         if (startIndex < 0) {
@@ -286,10 +291,7 @@ public final class RaftLogFiles {
         while (position < bytes.length && bytes[position] != 0) {
             int end = entryEnd(bytes, position);
             if (end < 0 || end > bytes.length || !checksumFits(bytes, position, end)) {
-                if (mode != Mode.SALVAGE && segment.open() && torn(bytes, position, end)) {
-                    if (mode == Mode.OPEN) {
-                        cut(segment.file(), position);
-                    }
+                if (dropTorn(segment, position, nextIndex >= acknowledgedEnd || torn(bytes, position, end))) {
                     return;
                 }
                 throw damaged(segment.file(), "entry at position " + position, "corrupt", "index " + nextIndex);
@@ -297,9 +299,23 @@ public final class RaftLogFiles {
             readEntry(segment, bytes, position, end);
             position = end;
         }
-        if (!allZero(bytes, position)) {
+        if (!allZero(bytes, position) && !dropTorn(segment, position, nextIndex >= acknowledgedEnd)) {
             throw damaged(segment.file(), "bytes after the last entry", "not zero", "zero");
         }
+    }
+
+    /**
+     * The blocks of a write reach the disk in any order, so a power failure can leave anything after the acknowledged entries.
+     *
+     * @param torn whether the bytes from the position on can be the rest of such a write
+     * @return whether they are to be ignored
+     */
+    private boolean dropTorn(Segment segment, int position, boolean torn) throws IOException {
+        boolean dropped = torn && segment.open() && mode != Mode.SALVAGE;
+        if (dropped && mode == Mode.OPEN) {
+            cut(segment.file(), position);
+        }
+        return dropped;
     }
 
     private void readEntry(Segment segment, byte[] bytes, int position, int end) throws DamagedReplicaException {

@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
 public final class SyncedEnds implements AutoCloseable {
     public static final String NAME = "synced-ends";
 
+    /** An {@link #acknowledgedEnd} that is not known. */
+    public static final long UNKNOWN_END = Long.MAX_VALUE;
+
     private record Key(EndSlot.Kind kind, UUID id) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncedEnds.class);
@@ -63,8 +66,8 @@ public final class SyncedEnds implements AutoCloseable {
 
     private long version = 1;
 
-    /** An earlier process may have lowered an end without syncing it. */
-    private volatile long loweredVersion = version;
+    /** The last change that its caller must see durable. An earlier process may have made one without syncing it. */
+    private volatile long requiredVersion = version;
 
     private final Object syncing = new Object();
     private volatile long syncedVersion;
@@ -145,6 +148,33 @@ public final class SyncedEnds implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns an index from which on the group's own log holds nothing that was acknowledged, unless the write-ahead log has it too. It is
+     * {@link #UNKNOWN_END} if entries may have been acknowledged while their end was not recorded.
+     */
+    public synchronized long acknowledgedEnd(GroupId group) {
+        long end = end(logKey(group));
+        return inUse && !corrupt && end > 0 ? end : UNKNOWN_END;
+    }
+
+    /**
+     * Checks a log that is being opened, and durably records its end, because all its entries may be acknowledged from now on.
+     *
+     * @throws DamagedReplicaException as {@link #checkLog}
+     */
+    public void openLog(GroupId group, long endIndex, long checkpointIndex)
+            throws IOException, DamagedReplicaException {
+        checkLog(group, Math.max(endIndex, checkpointIndex + 1));
+        synchronized (this) {
+            if (endIndex > end(logKey(group))) {
+                setRequired(group, endIndex);
+            }
+        }
+        if (endIndex > 0) {
+            syncRequired();
+        }
+    }
+
     /** The group's own files hold the entries before the index. */
     public synchronized void raiseLog(GroupId group, long endIndex) throws IOException {
         if (endIndex > end(logKey(group))) {
@@ -156,11 +186,19 @@ public final class SyncedEnds implements AutoCloseable {
     public void lowerLog(GroupId group, long endIndex) throws IOException {
         synchronized (this) {
             if (endIndex < end(logKey(group))) {
-                loweredVersion = version + 1;
-                set(logKey(group), endIndex);
+                setRequired(group, endIndex);
             }
         }
-        if (syncedVersion < loweredVersion) { // also after an attempt that failed
+        syncRequired();
+    }
+
+    private void setRequired(GroupId group, long endIndex) throws IOException {
+        requiredVersion = version + 1;
+        set(logKey(group), endIndex);
+    }
+
+    private void syncRequired() throws IOException {
+        if (syncedVersion < requiredVersion) { // also after an attempt that failed
             sync();
         }
     }
@@ -192,8 +230,9 @@ public final class SyncedEnds implements AutoCloseable {
         if (end == end(key)) {
             return;
         }
-        if (!corrupt && !closed && isEnabled() && end(key) == 0 && free.isEmpty() && slots.size() == storedSlots) {
-            enlarge();
+        boolean stores = !corrupt && isEnabled();
+        if (stores && end(key) == 0 && free.isEmpty()) {
+            reserve(slots.size() + 1); // first, so that a full disk fails only the log that needs the slot
         }
         int number = numbers.computeIfAbsent(key, unused -> allocate());
         slots.set(number, end == 0 ? EndSlot.FREE : new EndSlot(key.kind(), key.id(), end));
@@ -202,7 +241,7 @@ public final class SyncedEnds implements AutoCloseable {
             free.set(number);
         }
         version++;
-        if (!corrupt && isEnabled()) {
+        if (stores) {
             StorageFile open = open();
             slots.get(number).encode(encoded.clear());
             write(open, encoded.flip(), number);
@@ -219,11 +258,17 @@ public final class SyncedEnds implements AutoCloseable {
         }
     }
 
-    /** Precedes the new slot, so that a full disk fails only the log that needs it. */
-    private void enlarge() throws IOException {
-        abandonFile();
-        WholeFiles.replace(files, path, image(slots, 2 * storedSlots));
-        storedSlots *= 2;
+    /** Replaces the file with a larger one unless it has that many slots. */
+    private void reserve(int needed) throws IOException {
+        if (closed) {
+            throw new IOException(path + " is closed");
+        }
+        if (needed > storedSlots) {
+            int count = Math.max(SLOTS_MIN, 2 * Integer.highestOneBit(needed));
+            abandonFile();
+            WholeFiles.replace(files, path, image(slots, count));
+            storedSlots = count;
+        }
     }
 
     private int allocate() {
@@ -237,21 +282,14 @@ public final class SyncedEnds implements AutoCloseable {
     }
 
     private StorageFile open() throws IOException {
-        if (file != null && slots.size() <= storedSlots) {
+        if (file != null) {
             return file;
         }
-        if (closed) {
-            throw new IOException(path + " is closed");
-        }
-        abandonFile();
-        if (slots.size() > storedSlots || !files.exists(path)) {
-            int count = Math.max(SLOTS_MIN, 2 * Integer.highestOneBit(slots.size()));
+        if (!files.exists(path)) {
             storedSlots = 0;
-            WholeFiles.replace(files, path, image(slots, count));
-            storedSlots = count;
-        } else {
-            files.syncDirectory(Directories.parent(path)); // an earlier process may have died after renaming it
         }
+        reserve(slots.size());
+        files.syncDirectory(Directories.parent(path)); // an earlier process may have died after renaming it
         StorageFile opened = files.openMapped(path);
         file = opened;
         storedSlots = (int) (opened.size() / EndSlot.BYTES); // an enlargement that failed may have taken effect

@@ -38,10 +38,11 @@ public final class RecoveredLog {
     }
 
     /** As {@link DurableLog#read}. */
-    public static RecoveredLog read(Path directory, int entryBytesMax, boolean synced, StorageFiles files)
+    public static RecoveredLog read(
+            Path directory, int entryBytesMax, long acknowledgedEnd, boolean synced, StorageFiles files)
             throws IOException, DamagedReplicaException {
         RecoveredLog log = new RecoveredLog(directory, entryBytesMax);
-        log.tail = DurableLog.read(directory, entryBytesMax, synced, files, log::add);
+        log.tail = DurableLog.read(directory, entryBytesMax, acknowledgedEnd, synced, files, log::add);
         log.vote = RaftLogFiles.readVote(directory);
         return log;
     }

@@ -52,7 +52,8 @@ final class ConfigurationIndexTest {
     private void openWithStoredIndex(long index) throws IOException, DamagedReplicaException {
         Files.write(
                 directory.resolve(ConfigurationFile.NAME), configuration(index).toByteArray());
-        RecoveredLog.read(directory, 1 << 10, true, new NioStorageFiles()).continueFrom(LogPosition.NONE);
+        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, true, new NioStorageFiles())
+                .continueFrom(LogPosition.NONE);
     }
 
     @Test

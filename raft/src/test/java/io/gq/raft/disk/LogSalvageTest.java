@@ -188,7 +188,7 @@ final class LogSalvageTest {
     }
 
     private LogTail read() throws IOException, DamagedReplicaException {
-        return RaftLogFiles.read(directory, ENTRY_BYTES_MAX);
+        return RaftLogFiles.read(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, RaftLogFiles.Visitor.NONE);
     }
 
     private static RaftConfigurationProto peers(String id) {

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Properties;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -114,13 +115,48 @@ final class RaftLogFilesTest {
         byte[] torn = zeros(Arrays.copyOf(entries(1, 0, "a", "b", "x".repeat(6000)), 3000), 64 << 10);
         write("log_inprogress_0", torn);
 
-        assertThat(RaftLogFiles.verify(directory, ENTRY_BYTES_MAX).endIndex()).isEqualTo(2);
+        assertThat(RaftLogFiles.verify(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END)
+                        .endIndex())
+                .isEqualTo(2);
 
         assertThat(directory.resolve("log_inprogress_0")).hasBinaryContent(torn);
         torn[10] ^= 1;
         write("log_inprogress_0", torn);
-        assertThatThrownBy(() -> RaftLogFiles.verify(directory, ENTRY_BYTES_MAX))
+        assertThatThrownBy(() -> RaftLogFiles.verify(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END))
                 .isInstanceOf(DamagedReplicaException.class);
+    }
+
+    @Test
+    void shouldCutALastWriteThatLacksAnyOfItsSectorsUnlessItMayHaveBeenAcknowledged() throws Exception {
+        int acknowledgedBytes = entries(1, 0, "a", "b").length;
+        byte[] whole = entries(1, 0, "a", "b", "x".repeat(700), "y".repeat(700), "z".repeat(700));
+        int sectors = whole.length / 512 + 1;
+        for (int lost = 1; lost < 1 << (sectors - 1); lost++) { // the last sector has reached the disk
+            byte[] torn = zeros(whole, 4096);
+            for (int sector : BitSet.valueOf(new long[] {lost}).stream().toArray()) {
+                Arrays.fill(torn, Math.max(acknowledgedBytes, sector * 512), (sector + 1) * 512, (byte) 0);
+            }
+            write("log_inprogress_0", torn);
+
+            assertThatThrownBy(this::read).isInstanceOf(DamagedReplicaException.class);
+            assertThatThrownBy(() -> read(5)).isInstanceOf(DamagedReplicaException.class);
+            long endIndex = RaftLogFiles.verify(directory, ENTRY_BYTES_MAX, 2).endIndex();
+            assertThat(directory.resolve("log_inprogress_0")).hasBinaryContent(torn);
+            assertThat(read(2).endIndex()).isEqualTo(endIndex).isBetween(2L, 4L);
+            assertThat(read().endIndex()).as("after the cut").isEqualTo(endIndex);
+        }
+    }
+
+    @Test
+    void shouldCutANewFileThatLacksItsFirstSectorUnlessItMayHaveBeenAcknowledged() throws Exception {
+        write("log_0-1", entries(1, 0, "a", "b"));
+        byte[] torn = entries(1, 2, "x".repeat(700));
+        Arrays.fill(torn, 0, 512, (byte) 0);
+        write("log_inprogress_2", torn);
+
+        assertThatThrownBy(() -> read(3)).isInstanceOf(DamagedReplicaException.class);
+        assertThat(read(2).endIndex()).isEqualTo(2);
+        assertThat(directory.resolve("log_inprogress_2")).isEmptyFile();
     }
 
     @Test
@@ -227,7 +263,7 @@ final class RaftLogFilesTest {
         tear(file);
         assertThatThrownBy(() -> kept.written(next)).isInstanceOf(IOException.class);
 
-        LogTail tail = RaftLogFiles.verify(directory, ENTRY_BYTES_MAX);
+        LogTail tail = RaftLogFiles.verify(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END);
         assertThat(read()).isEqualTo(tail);
         assertThat(kept.read()).as("looking changes nothing").isEmpty();
         kept.mend(tail, new LogPosition(1, 4));
@@ -444,7 +480,11 @@ final class RaftLogFilesTest {
     }
 
     private LogTail read() throws IOException, DamagedReplicaException {
-        return RaftLogFiles.read(directory, ENTRY_BYTES_MAX);
+        return read(SyncedEnds.UNKNOWN_END);
+    }
+
+    private LogTail read(long acknowledgedEnd) throws IOException, DamagedReplicaException {
+        return RaftLogFiles.read(directory, ENTRY_BYTES_MAX, acknowledgedEnd, RaftLogFiles.Visitor.NONE);
     }
 
     private void write(String name, byte[] bytes) throws IOException {

@@ -124,6 +124,35 @@ final class SyncedEndsTest {
     }
 
     @Test
+    void shouldKnowWhatWasAcknowledgedOnlyIfTheEndsWereStored() throws IOException {
+        level = Feature.SYNC_WITNESSES.level() - 1;
+        SyncedEnds ends = read(disk, ROOT);
+        ends.raiseLog(group(1), 7);
+        assertThat(ends.acknowledgedEnd(group(1))).isEqualTo(SyncedEnds.UNKNOWN_END);
+
+        level++;
+        ends.sync();
+
+        assertThat(read(disk, ROOT).acknowledgedEnd(group(1))).isEqualTo(7);
+        assertThat(read(disk, ROOT).acknowledgedEnd(group(2))).isEqualTo(SyncedEnds.UNKNOWN_END);
+    }
+
+    @Test
+    void shouldKeepTheEndOfAnOpenedLogAfterAPowerFailure() throws IOException, DamagedReplicaException {
+        for (long endIndex = 2; endIndex < 40; endIndex += 2) {
+            read(disk, ROOT).raiseLog(group(1), endIndex - 1); // by a process that died before its sync
+            SyncedEnds ends = read(disk, ROOT);
+            ends.openLog(group(1), endIndex - 1, -1);
+            ends.openLog(group(2), endIndex, -1);
+
+            disk.crash();
+
+            assertThat(read(disk, ROOT).acknowledgedEnd(group(1))).isEqualTo(endIndex - 1);
+            assertThat(read(disk, ROOT).acknowledgedEnd(group(2))).isEqualTo(endIndex);
+        }
+    }
+
+    @Test
     void shouldNotOverwriteTheFileOfItsSuccessor() throws IOException {
         SyncedEnds closed = read(disk, ROOT);
         closed.raiseLog(group(1), 1);

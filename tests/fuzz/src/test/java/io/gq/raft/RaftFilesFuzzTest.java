@@ -12,6 +12,7 @@ import io.gq.fuzz.Input;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.disk.SnapshotConfiguration;
+import io.gq.raft.disk.SyncedEnds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -154,9 +155,12 @@ public final class RaftFilesFuzzTest {
         Bounded.check((4 << 20) + 256L * data.length, () -> {
             try {
                 LogTail whole = RaftLogFiles.readWhole(directory, ENTRY_BYTES_MAX, (s, p, e, entry) -> {});
-                LogTail tail = RaftLogFiles.read(directory, ENTRY_BYTES_MAX);
+                LogTail tail = RaftLogFiles.read(
+                        directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, RaftLogFiles.Visitor.NONE);
                 assertThat(tail).isEqualTo(whole);
-                assertThat(RaftLogFiles.read(directory, ENTRY_BYTES_MAX)).isEqualTo(tail);
+                assertThat(RaftLogFiles.read(
+                                directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, RaftLogFiles.Visitor.NONE))
+                        .isEqualTo(tail);
             } catch (DamagedReplicaException expected) {
                 assertThat(expected).hasMessageContaining("expected: ");
             }

@@ -13,6 +13,7 @@ import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ReadLevel;
+import io.gq.testing.FileDamage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +35,6 @@ class RecoverPartitionsTest {
 
     private static final String TOPIC = "replicated";
     private static final String SYNCED = "synced";
-    private static final long BLOCK_BYTES = 4096;
 
     @Test
     @Tag("long")
@@ -56,14 +56,13 @@ class RecoverPartitionsTest {
             topics.awaitReplicasEqual(TOPIC);
             topics.awaitReplicasEqual(SYNCED);
             String group = topics.groupId(TOPIC, 0);
-            String synced = topics.groupId(SYNCED, 0);
 
             cluster.killAll();
             losePayload(cluster.node(1), group, record(8));
             loseEndOfRaftLog(cluster.node(2), group);
             losePayload(cluster.node(3), group, record(19));
-            tearFirstLog(groupDirectory(cluster.node(2), "raft", synced));
-            tearFirstLog(groupDirectory(cluster.node(3), "raft", synced));
+            loseRecordedEnds(cluster.node(2));
+            loseRecordedEnds(cluster.node(3));
             cluster.brokers().forEach(broker -> broker.bootAs("second"));
             startDistrusted(cluster.node(1), 1);
             startDistrusted(cluster.node(2), 2);
@@ -140,8 +139,8 @@ class RecoverPartitionsTest {
             String group = topics.groupId(CoordinatorTopic.NAME, 0);
 
             cluster.brokers().forEach(BrokerProcess::terminate); // so that the entries are in the group's own files
-            tear(openRaftLog(groupDirectory(cluster.node(2), "raft", group)));
-            tear(openRaftLog(groupDirectory(cluster.node(3), "raft", group)));
+            FileDamage.flipLastByte(openRaftLog(groupDirectory(cluster.node(2), "raft", group)));
+            FileDamage.flipLastByte(openRaftLog(groupDirectory(cluster.node(3), "raft", group)));
             cluster.node(1).start();
             startDistrusted(cluster.node(2), 1);
             startDistrusted(cluster.node(3), 1);
@@ -279,8 +278,8 @@ class RecoverPartitionsTest {
     /** Without a controller nobody knows which partitions there are. */
     private static void recoverMetadata(ClusterFixture cluster, Topics topics, AdminTool admin) {
         cluster.killAll();
-        tear(openRaftLog(cluster.node(2).dataDir().resolve("controller/raft")));
-        tear(openRaftLog(cluster.node(3).dataDir().resolve("controller/raft")));
+        FileDamage.flipLastByte(openRaftLog(cluster.node(2).dataDir().resolve("controller/raft")));
+        FileDamage.flipLastByte(openRaftLog(cluster.node(3).dataDir().resolve("controller/raft")));
         cluster.brokers().forEach(BrokerProcess::start);
 
         await("metadata recovered")
@@ -324,16 +323,9 @@ class RecoverPartitionsTest {
         return broker.dataDir().resolve(server).resolve("groups").resolve(group);
     }
 
-    /** Of a write over several blocks, which nobody acknowledged, a later one reached the disk and the first did not. */
-    private static void tear(Path log) {
-        DataFiles.overwrite(log, (used(log) / BLOCK_BYTES + 1) * BLOCK_BYTES, bytes("the end of an entry"));
-    }
-
-    /** After a kill, the file need not exist, because replaying the write-ahead log creates it. Its entries end well before the tear. */
-    private static void tearFirstLog(Path group) {
-        Path current = group.resolve("current");
-        assertThat(current.toFile().isDirectory() || current.toFile().mkdirs()).isTrue();
-        DataFiles.overwrite(current.resolve("log_inprogress_0"), 8 * BLOCK_BYTES, bytes("the end of an entry"));
+    /** The broker's replicas of synced topics keep all their records, but may not vote. */
+    private static void loseRecordedEnds(BrokerProcess broker) {
+        DataFiles.deleteTree(broker.dataDir().resolve("raft/synced-ends"));
     }
 
     private static Path openRaftLog(Path directory) {
