@@ -99,6 +99,7 @@ final class NodeDuties {
                 () -> state.hosted().all().stream()
                         .filter(HostedPartition::serving)
                         .toList(),
+                hosting.store,
                 hosting.repair::damaged,
                 new ScrubMeters(runtime.metrics()),
                 scheduler,

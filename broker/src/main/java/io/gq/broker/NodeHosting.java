@@ -29,6 +29,7 @@ import io.gq.controller.topic.TopicConfig.Durability;
 import io.gq.core.BrokerException;
 import io.gq.core.PeerId;
 import io.gq.core.TopicId;
+import io.gq.core.store.StateStore;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.raft.GroupHost;
@@ -54,6 +55,7 @@ final class NodeHosting {
     final CopyThrottle moveThrottle;
     final PartitionMembership members;
     final ReplicaRepair repair;
+    final StateStore store;
     final NodeReplicas replicas;
 
     private final BrokerRuntime runtime;
@@ -93,6 +95,7 @@ final class NodeHosting {
                 scheduler);
         latest = new LatestMetadata(
                 images, controllerHost::replica, this::skipVersions, CONFIRM_TIMEOUT, threads.calls(), scheduler);
+        store = host.store();
         repair = new ReplicaRepair(
                 self.node(),
                 state.hosted()::find,

@@ -3,6 +3,7 @@ package io.gq.store;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
+import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.store.StateStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,6 +61,8 @@ public final class RocksStateStore implements StateStore {
     private static final Duration RESUME_WAIT = Duration.ofSeconds(12);
 
     private static final long REOPEN_FREE_BYTES = 16 << 20;
+    private static final String REBUILD =
+            "; the store cannot be repaired, so stop the broker, move its data_dir aside and start it again to copy its replicas from the others";
     private static final long NEVER = Long.MIN_VALUE;
 
     /** When a write first failed for lack of space although the disk had some. */
@@ -148,10 +151,15 @@ public final class RocksStateStore implements StateStore {
         String reason = String.valueOf(e.getMessage());
         // RocksDB has no status of its own for a lock that is held
         boolean locked = reason.contains("lock hold by current process") || reason.contains("While lock file");
+        // Without CURRENT, RocksDB takes the directory for a new one, and then rejects the files that it finds there.
+        boolean damaged = isCorruption(e) || reason.contains("While creating a new Db");
         return locked
                 ? new BrokerException(
                         ErrorCode.DATA_DIR_IN_USE, "state store " + directory + ": in use by another process", e)
-                : new BrokerException(ErrorCode.STORAGE_ERROR, "state store " + directory + ": " + reason, e);
+                : new BrokerException(
+                        ErrorCode.STORAGE_ERROR,
+                        "state store " + directory + ": " + reason + (damaged ? REBUILD : ""),
+                        e);
     }
 
     /** Returns the native memory in use for blocks, indexes, filters and memtables; 0 while the store is closed or reopening. */
@@ -212,6 +220,31 @@ public final class RocksStateStore implements StateStore {
         } finally {
             lock.unlock();
         }
+    }
+
+    @Override
+    public byte @Nullable [] scrub(byte[] from, int bytesMax) throws DamagedReplicaException {
+        Lock lock = lockOpen();
+        try (ReadOptions options = new ReadOptions().setFillCache(false);
+                RocksIterator rows = db.newIterator(options)) {
+            rows.seek(from);
+            for (long bytes = 0; rows.isValid() && bytes < bytesMax; rows.next()) {
+                bytes += rows.key().length + rows.value().length;
+            }
+            rows.status();
+            return rows.isValid() ? rows.key() : null;
+        } catch (RocksDBException e) {
+            if (isCorruption(e)) {
+                throw new DamagedReplicaException("state store " + directory + ": " + e.getMessage() + REBUILD);
+            }
+            throw readFailed(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static boolean isCorruption(RocksDBException e) {
+        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     }
 
     @Override

@@ -8,7 +8,10 @@ import io.gq.core.BrokerException;
 import io.gq.core.ByteSize;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
+import io.gq.core.io.NioStorageFiles;
+import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.store.StateStore;
+import io.gq.testing.FileDamage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -175,6 +178,46 @@ class RocksStateStoreTest {
                     }
                 },
                 ErrorCode.STORAGE_ERROR);
+    }
+
+    @Test
+    void shouldFindACorruptTableInAScrub() throws IOException, DamagedReplicaException {
+        try (RocksStateStore store = opened(directory)) {
+            for (int i = 0; i < 10_000; i++) {
+                put(store, "key " + i, "value " + i);
+            }
+            store.flush();
+            assertThat(scrubSteps(store)).isGreaterThan(10);
+        }
+        Path table = tables().get(0);
+        FileDamage.FLIP.apply(new NioStorageFiles(), table, (int) Files.size(table) / 2);
+
+        try (RocksStateStore store = opened(directory)) {
+            assertThatThrownBy(() -> scrubSteps(store))
+                    .isInstanceOf(DamagedReplicaException.class)
+                    .hasMessageContaining("move its data_dir aside");
+        }
+    }
+
+    private static int scrubSteps(RocksStateStore store) throws DamagedReplicaException {
+        int steps = 0;
+        for (byte[] next = new byte[0]; next != null; next = store.scrub(next, 4096)) {
+            steps++;
+        }
+        return steps;
+    }
+
+    @Test
+    void shouldNameTheRemedyIfItCannotBeOpened() throws IOException {
+        try (RocksStateStore store = opened(directory)) {
+            put(store, "key", "value");
+            store.flush();
+        }
+        for (FileDamage damage : List.of(FileDamage.CUT, FileDamage.DELETE)) {
+            damage.apply(new NioStorageFiles(), directory.resolve("CURRENT"), 0);
+
+            assertThatThrownBy(() -> opened(directory)).hasMessageContaining("move its data_dir aside");
+        }
     }
 
     /** As after an error of the disk: RocksDB alone refuses every write until it is opened anew. */

@@ -253,6 +253,10 @@ public final class NodeHost implements AutoCloseable {
         return Collections.unmodifiableCollection(partitionRafts.values());
     }
 
+    public StateStore store() {
+        return store;
+    }
+
     /** All Raft servers of the node, the controller's first. */
     public List<GroupHost> rafts() {
         List<GroupHost> all = new ArrayList<>();

@@ -2,6 +2,8 @@ package io.gq.broker.scrub;
 
 import io.gq.broker.config.ScrubConfig;
 import io.gq.core.GroupId;
+import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.store.StateStore;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.log.LogScrub;
 import java.io.IOException;
@@ -20,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the committed records of all replicas of a node again, one after the other, and has those rebuilt that are damaged. After each
+ * Reads the state store and the committed records of all replicas of a node again, one after the other, and has those rebuilt that are damaged. After each
  * stretch it waits as long as the stretch may take at its rate.
  *
  * <pre>
- *   waiting --interval--> round: next replica --> stretch, pause, stretch, pause ... --> next replica ... --> waiting
+ *   waiting --interval--> round: store, next replica --> stretch, pause, stretch, pause ... --> next replica ... --> waiting
  * </pre>
  *
  * <p>One stretch at a time, on the executor; nothing is held between rounds.
@@ -43,6 +45,7 @@ public final class Scrubber {
 
     private ScrubConfig config;
     private final Supplier<? extends Collection<? extends ScrubTarget>> targets;
+    private final StateStore store;
     private final BiConsumer<GroupId, String> rebuild;
     private final ScrubMetrics metrics;
     private final Scheduler scheduler;
@@ -51,6 +54,9 @@ public final class Scrubber {
     private final LongSupplier nanoClock;
 
     private final Deque<ScrubTarget> left = new ArrayDeque<>();
+    /** Null once this round has read the store. */
+    private byte @Nullable [] nextRow;
+
     private @Nullable ScrubTarget target;
     private @Nullable LogScrub scrub;
     private long begunNanos;
@@ -71,6 +77,7 @@ public final class Scrubber {
     public Scrubber(
             ScrubConfig config,
             Supplier<? extends Collection<? extends ScrubTarget>> targets,
+            StateStore store,
             BiConsumer<GroupId, String> rebuild,
             ScrubMetrics metrics,
             Scheduler scheduler,
@@ -79,6 +86,7 @@ public final class Scrubber {
             LongSupplier nanoClock) {
         this.config = config;
         this.targets = targets;
+        this.store = store;
         this.rebuild = rebuild;
         this.metrics = metrics;
         this.scheduler = scheduler;
@@ -146,6 +154,7 @@ public final class Scrubber {
         firstRound = false;
         roundBytes = 0;
         roundDamage = 0;
+        nextRow = new byte[0];
         try {
             targets.get().stream()
                     .sorted(Comparator.comparing(t -> t.id().toString()))
@@ -162,6 +171,11 @@ public final class Scrubber {
         if (stopped) {
             return;
         }
+        nextRow = nextRow == null ? null : readStore(nextRow);
+        if (nextRow != null) {
+            later(pause(stretchBytes()), this::stretch);
+            return;
+        }
         if (scrub == null) {
             target = left.poll();
             if (target == null) {
@@ -171,6 +185,20 @@ public final class Scrubber {
         }
         long bytes = read(target);
         later(pause(bytes), this::stretch);
+    }
+
+    /** Returns where to continue. All replicas share the store, so rebuilding one of them would not repair it. */
+    private byte @Nullable [] readStore(byte[] from) {
+        try {
+            return store.scrub(from, stretchBytes());
+        } catch (DamagedReplicaException e) {
+            roundDamage++;
+            metrics.damaged();
+            LOG.error("scrub found damage what=\"{}\"", e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.info("scrub of the state store incomplete cause={}", e.toString());
+        }
+        return null;
     }
 
     /** @return bytes read */

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.broker.config.ScrubConfig;
 import io.gq.core.ByteSize;
 import io.gq.core.GroupId;
+import io.gq.core.io.NioStorageFiles;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
+import io.gq.core.store.StateStore;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LogCheckpoint;
 import io.gq.partition.log.LogConfig;
@@ -15,9 +17,14 @@ import io.gq.partition.log.LogListener;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.log.StoredEntry;
+import io.gq.store.RocksStateStore;
+import io.gq.store.RocksStateStoreConfig;
 import io.gq.testing.FaultyFiles;
+import io.gq.testing.FileDamage;
 import io.gq.testing.ManualScheduler;
+import io.gq.testing.MemoryStateStore;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,8 +33,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ScrubberTest {
 
@@ -40,6 +49,7 @@ class ScrubberTest {
     private final Map<GroupId, String> rebuilt =
             new TreeMap<>((a, b) -> a.value().compareTo(b.value()));
     private final Counts counts = new Counts();
+    private StateStore store = new MemoryStateStore();
 
     @Test
     void shouldReadEveryReplicaInEachRoundAtItsRate() throws Exception {
@@ -78,6 +88,34 @@ class ScrubberTest {
         assertThat(counts.damage).isEqualTo(1);
         assertThat(counts.rounds).isEqualTo(1);
         assertThat(sound.log().highWatermark()).isEqualTo(20);
+    }
+
+    @Test
+    void shouldReportACorruptStateStoreInEachRoundAndGoOn(@TempDir Path directory) throws Exception {
+        GroupId group = replica(20).id();
+        try (StateStore written = RocksStateStore.open(directory, RocksStateStoreConfig.defaults(), () -> 0)) {
+            StateStore.Batch rows = written.batch(group);
+            for (int i = 0; i < 5000; i++) {
+                rows.put(ByteBuffer.allocate(4).putInt(i).array(), new byte[] {(byte) i});
+            }
+            written.commit(rows);
+        }
+        try (Stream<Path> all = Files.list(directory)) {
+            Path table = all.filter(file -> file.toString().endsWith(".sst"))
+                    .findFirst()
+                    .orElseThrow();
+            FileDamage.FLIP.apply(new NioStorageFiles(), table, (int) Files.size(table) / 2);
+        }
+        try (StateStore corrupt = RocksStateStore.open(directory, RocksStateStoreConfig.defaults(), () -> 0)) {
+            store = corrupt;
+            scrubber(Duration.ofSeconds(30)).start();
+
+            time.advance(Duration.ofSeconds(80));
+        }
+
+        assertThat(counts.damage).isEqualTo(2);
+        assertThat(counts.bytes).isEqualTo(2 * 20 * (ENTRY_BYTES + 64));
+        assertThat(rebuilt).isEmpty();
     }
 
     @Test
@@ -146,6 +184,7 @@ class ScrubberTest {
         return new Scrubber(
                 config,
                 () -> replicas,
+                store,
                 rebuilt::put,
                 counts,
                 time,

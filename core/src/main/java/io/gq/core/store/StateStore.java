@@ -1,6 +1,7 @@
 package io.gq.core.store;
 
 import io.gq.core.GroupId;
+import io.gq.core.replication.DamagedReplicaException;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -54,6 +55,17 @@ public interface StateStore extends RangeReader, AutoCloseable {
 
     /** Deletes every key of the group, durably when it returns. */
     void deleteGroup(GroupId group) throws IOException;
+
+    /**
+     * Reads about that many bytes of the rows of all groups, to check their checksums.
+     *
+     * @param from empty for the first row, or the result of the previous call
+     * @return where to continue, or null after the last row
+     * @throws DamagedReplicaException if the store is corrupt
+     */
+    default byte @Nullable [] scrub(byte[] from, int bytesMax) throws DamagedReplicaException {
+        return null;
+    }
 
     /** The native memory that the store uses. */
     default long memoryBytes() {
