@@ -50,11 +50,14 @@ final class DamageFault implements Fault {
     private final Testbed testbed;
     private final Victims victims;
     private final Damage damage;
+    private final boolean mayNeedNewDisk;
     private List<Integer> taken = List.of();
     private final List<BrokerProcess> paused = new ArrayList<>();
     private boolean begun;
 
-    DamageFault(Testbed testbed, Victims victims, Damage damage) {
+    /** @param mayNeedNewDisk whether the broker is allowed to depend on an operator who empties its data directory */
+    DamageFault(Testbed testbed, Victims victims, Damage damage, boolean mayNeedNewDisk) {
+        this.mayNeedNewDisk = mayNeedNewDisk;
         this.testbed = testbed;
         this.victims = victims;
         this.damage = damage;
@@ -160,8 +163,8 @@ final class DamageFault implements Fault {
             throw new NotInjectedException("not every broker is whole: " + recovery.reasons());
         }
         List<Integer> order = new ArrayList<>(victims.takeAll());
-        taken = List.copyOf(order);
         Collections.shuffle(order, new Random(random.nextLong()));
+        taken = List.copyOf(order);
         BrokerProcess victim = testbed.broker(order.get(0));
         BrokerProcess lagging = testbed.broker(order.get(1));
         BrokerProcess intact = testbed.broker(order.get(2));
@@ -210,8 +213,16 @@ final class DamageFault implements Fault {
                     .filter(broker -> !broker.alive())
                     .forEach(BrokerProcess::start);
         }
-        taken.forEach(victims::release);
         Recovery recovery = new Recovery(testbed);
+        if (begun && mayNeedNewDisk && !recovery.awaitWhole(WHOLE_BEFORE)) {
+            BrokerProcess victim = testbed.broker(taken.get(0));
+            if (victim.alive()) {
+                victim.kill();
+            }
+            DataFiles.deleteTree(victim.dataDir());
+            victim.start();
+        }
+        taken.forEach(victims::release);
         if (begun && !recovery.awaitWhole(WHOLE_AFTER)) {
             throw new IllegalStateException(
                     "not whole within " + WHOLE_AFTER.toSeconds() + " s: " + recovery.reasons());

@@ -31,6 +31,24 @@ enum FaultKind {
     WAL_FLIP("wal-flip", 1, 2, "a bit flipped in the last block of the write-ahead log of a killed broker", true),
     WAL_TRUNCATE("wal-truncate", 1, 2, "the write-ahead log of a killed broker cut short", true),
     WAL_ZERO("wal-zero", 1, 2, "the end of the write-ahead log of a killed broker zeroed", true),
+    OTHER_FILE(
+            "other-file",
+            1,
+            2,
+            "an index, a checkpoint or another small file of a killed broker damaged or deleted",
+            true),
+    STORE_FILE(
+            "store-file",
+            1,
+            2,
+            "the state store or gq.meta of a killed broker damaged; an operator replaces its disk if it does not recover",
+            true),
+    LOST_ENDS(
+            "lost-ends",
+            1,
+            2,
+            "all brokers killed, and two lose the record of their logs' ends; an operator recovers the groups",
+            true),
     POWER_LOSS("power-loss", 1, 4, "the power of one machine fails: what was not synced is gone", Need.POWER),
     POWER_LOSS_ALL("power-loss-all", 1, 3, "the power of all machines fails at once", true, Need.POWER),
     KILL_ALL_UNSYNCED(

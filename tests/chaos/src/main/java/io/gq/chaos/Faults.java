@@ -61,6 +61,9 @@ final class Faults {
             case WAL_FLIP -> damage(DamageFault.flipEnd(DamageFault.WAL));
             case WAL_TRUNCATE -> damage(DamageFault.truncate(DamageFault.WAL));
             case WAL_ZERO -> damage(DamageFault.zeroEnd(DamageFault.WAL));
+            case OTHER_FILE -> damage(OtherFiles.damage(OtherFiles.REPAIRED));
+            case STORE_FILE -> new DamageFault(testbed, victims, OtherFiles.damage(OtherFiles.SHARED), true);
+            case LOST_ENDS -> new LostEndsFault(testbed, victims);
             case POWER_LOSS -> new PowerLossFault(testbed, victims, false);
             case POWER_LOSS_ALL -> new PowerLossFault(testbed, victims, true);
             case KILL_ALL_UNSYNCED -> UnsyncedFault.killed(testbed, victims, load::acknowledged);
@@ -81,6 +84,6 @@ final class Faults {
     }
 
     private Fault damage(DamageFault.Damage damage) {
-        return new DamageFault(testbed, victims, damage);
+        return new DamageFault(testbed, victims, damage, false);
     }
 }

@@ -26,7 +26,7 @@ enum RunOption {
 
     /** These faults assume that every group has a replica on every broker. */
     private static final Set<FaultKind> THREE_BROKERS =
-            EnumSet.of(FaultKind.TORN_LOGS, FaultKind.RESTORE, FaultKind.PAUSE_KILL);
+            EnumSet.of(FaultKind.TORN_LOGS, FaultKind.LOST_ENDS, FaultKind.RESTORE, FaultKind.PAUSE_KILL);
 
     private final String description;
 
@@ -74,9 +74,9 @@ enum RunOption {
             return Optional.of(
                     "The fault " + kind.label() + " needs " + (five ? "three brokers." : "--with five-brokers."));
         }
-        if (kind == FaultKind.TORN_LOGS && (options.contains(SECURE) || options.contains(SETTINGS))) {
+        if (kind == FaultKind.LOST_ENDS && (options.contains(SECURE) || options.contains(SETTINGS))) {
             return Optional.of(
-                    "The fault torn-logs can recover the controller, which may lose changes of settings and users.");
+                    "The fault lost-ends can recover the controller, which may lose changes of settings and users.");
         }
         return Optional.empty();
     }

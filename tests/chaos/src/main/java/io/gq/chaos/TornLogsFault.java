@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /**
  * The power of all machines fails in the middle of a write to the log of one group. On two of them a later block of that write has
  * reached the disk and an earlier one has not: disks write in an order of their own. Nobody had acknowledged it, and all that was
- * acknowledged before is there. What two copies lack cannot be told from damage, so the group waits for a person.
+ * acknowledged before is there. The group must recover without an operator.
  */
 final class TornLogsFault implements Fault {
 
@@ -89,7 +89,6 @@ final class TornLogsFault implements Fault {
     @Override
     public void heal() {
         off.forEach(node -> testbed.broker(node).start());
-        new Operator(testbed).recoverPartitions();
         off.forEach(victims::release);
     }
 }

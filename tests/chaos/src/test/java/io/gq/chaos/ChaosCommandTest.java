@@ -31,7 +31,7 @@ class ChaosCommandTest {
         "routes, controller-quorum, needs --with five-brokers",
         "five-brokers, restore, needs three brokers",
         "secure, replace, cannot be combined with --with",
-        "checkpoints, torn-logs, can recover the controller"
+        "checkpoints, lost-ends, can recover the controller"
     })
     void shouldRejectAnOptionThatIsUnknownOrConflictsWithAFault(
             String with, String fault, String message, @TempDir Path dir) {
