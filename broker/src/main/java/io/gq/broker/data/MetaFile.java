@@ -50,20 +50,19 @@ record MetaFile(PeerId peer, Optional<String> clusterId, List<PeerId> founders, 
      */
     static MetaFile read(StorageFiles files, Path file) throws IOException {
         String text = DurableFiles.read(files, file);
-        int crcAt = text.lastIndexOf("crc32c=");
         if (!text.startsWith(MAGIC + " ")) {
             throw damaged(file, "the header " + MAGIC);
         }
         String version = text.substring(MAGIC.length() + 1, Math.max(text.indexOf('\n'), MAGIC.length() + 1));
-        if (!version.equals(VERSION) && !version.equals(WITH_LEVEL)) {
+        // A later version may have another kind of checksum.
+        boolean corrupt = text.contains("crc32c=") && DurableFiles.checked(text).isEmpty();
+        if (!corrupt && !version.equals(VERSION) && !version.equals(WITH_LEVEL)) {
             throw new UnsupportedVersionException(
                     "version of " + file + ": " + version + " (expected: " + VERSION + " or " + WITH_LEVEL + ")");
         }
-        if (crcAt < 0 || !text.substring(crcAt).trim().equals("crc32c=" + DurableFiles.crc(text.substring(0, crcAt)))) {
-            throw damaged(file, "a matching checksum");
-        }
+        String body = DurableFiles.checked(text).orElseThrow(() -> damaged(file, "a matching checksum"));
         Map<String, String> fields = new HashMap<>();
-        text.substring(0, crcAt).lines().skip(1).forEach(line -> {
+        body.lines().skip(1).forEach(line -> {
             int equals = line.indexOf('=');
             fields.put(line.substring(0, Math.max(equals, 0)), line.substring(equals + 1));
         });

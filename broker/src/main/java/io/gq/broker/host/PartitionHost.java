@@ -180,6 +180,12 @@ public final class PartitionHost {
         }
     }
 
+    /** Keeps the replica's files. */
+    void close(GroupId group) {
+        closed(group);
+        lanes.values().forEach(lane -> lane.raft().close(group));
+    }
+
     /** The replica stopped, or is about to. */
     void closed(GroupId group) {
         firstElections.forget(group);

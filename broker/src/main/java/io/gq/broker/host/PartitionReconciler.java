@@ -148,6 +148,9 @@ public final class PartitionReconciler {
         Optional<ClusterImage.GroupImage> assigned =
                 image.group(group).filter(g -> g.partition().hasReplicaOn(self.node()));
         if (assigned.isEmpty()) {
+            if (current && !image.knowsGroup(group) && host.isOpen(group)) {
+                host.close(group); // a recovery of the controller has lost its topic
+            }
             return DONE;
         }
         if (host.isOpen(group)) {
@@ -193,6 +196,7 @@ public final class PartitionReconciler {
     private void stranger(GroupId group) {
         if (strangers.add(group)) {
             LOG.warn("ignoring a Raft group on disk that belongs to no current or deleted topic group={}", group);
+            ask(group);
         }
     }
 }

@@ -133,7 +133,8 @@ class DataDirectoryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"node_id=2,node_id=3", "gq-data,xx-data", "founders=,f=", "crc32c=,crc32c=0"})
+    @CsvSource({"node_id=2,node_id=3", "gq-data,xx-data", "founders=,f=", "crc32c=,crc32c=0", "directory 1,directory 3"
+    })
     void shouldRefuseADamagedMetaFile(String whole, String damaged) throws IOException {
         DataDirectory.open(new LocalDisk(), temp, NODE, random).close();
         Path meta = temp.resolve(MetaFile.NAME);
@@ -147,7 +148,7 @@ class DataDirectoryTest {
     void shouldRefuseAMetaFileOfALaterVersion() throws IOException {
         DataDirectory.open(new LocalDisk(), temp, NODE, random).close();
         Path meta = temp.resolve(MetaFile.NAME);
-        Files.writeString(meta, Files.readString(meta).replace("directory 1\n", "directory 3\n"));
+        Files.writeString(meta, "gq-data-directory 3\nanother=format\n");
 
         assertRefused(
                 ErrorCode.UNSUPPORTED_VERSION,

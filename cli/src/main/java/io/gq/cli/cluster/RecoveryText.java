@@ -5,6 +5,7 @@ import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.admin.RecoveryPlan;
 import io.gq.client.admin.ReplicaDescription;
+import io.gq.core.CoordinatorTopic;
 import io.gq.core.TopicPartition;
 import java.util.Comparator;
 import java.util.List;
@@ -90,11 +91,8 @@ final class RecoveryText {
                 .append(" on are lost, if there were any: those acknowledged just"
                         + " before the machines went down, or stored after")
                 .append(" the damaged data.")
-                .append(" No responding replica holds an intact copy of them. Their"
-                        + " offsets will be reused, so consumers that have read")
-                .append(" further must go back to offset ")
-                .append(end)
-                .append('.');
+                .append(" No responding replica holds an intact copy of them.")
+                .append(consequence(plan, end));
         List<Integer> longer = nodes(plan, r -> tells(r) && r.logEndOffset() > end && r.lastTerm() < best.lastTerm());
         if (!longer.isEmpty()) {
             text.append(" The additional entries on nodes ")
@@ -111,8 +109,7 @@ final class RecoveryText {
                         + survivor.node() + " has not received are lost, even if they were acknowledged."
                 : "Records below offset " + end + " are kept. Records from offset " + end
                         + " on are lost, even if they were acknowledged." + reported(plan, end)
-                        + " Their offsets will be reused, so consumers that have read further must go back to offset "
-                        + end + ".";
+                        + consequence(plan, end);
         List<Integer> ahead = nodes(plan, r -> tells(r) && BY_LAST_ENTRY.compare(r, survivor) > 0);
         List<Integer> others = nodes(plan, r -> r.node() != survivor.node());
         return "Node " + survivor.node() + " becomes the only replica until the others are rebuilt from it. " + kept
@@ -121,6 +118,14 @@ final class RecoveryText {
                         ? ""
                         : " NODES " + others + " ARE ABANDONED: what only they hold is lost, even if they come back."
                                 + " Make sure that those that do not respond are stopped, and not merely cut off.");
+    }
+
+    private static String consequence(RecoveryPlan plan, long end) {
+        return plan.partition().topic().equals(CoordinatorTopic.NAME)
+                ? " They hold offset commits and the states of transactions, so groups may receive records again, and"
+                        + " transactions that were in progress may have to be aborted."
+                : " Their offsets will be reused, so consumers that have read further must go back to offset " + end
+                        + ".";
     }
 
     private static String reported(RecoveryPlan plan, long end) {

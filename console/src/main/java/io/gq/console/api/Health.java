@@ -42,7 +42,10 @@ record Health(String status, String summary, List<Finding> problems) {
         if (cluster.controller() == null || !quorum) {
             problems.add(new Finding(
                     "no_controller",
-                    "The controller has no leader, so topics and queues cannot be changed.",
+                    cluster.controller() == null
+                            ? "The controller has no leader, so topics and queues cannot be changed."
+                            : "Most of the controller's voters are down. Unless it was recovered from one replica,"
+                                    + " topics and queues cannot be changed.",
                     quorum ? "Wait for the election." : restart,
                     null));
         }

@@ -41,7 +41,13 @@ final class RedundancyChecks {
         int majority = voters / 2 + 1;
         long alive = cluster.controllerVoters().stream().filter(survey::alive).count();
         String count = " (voters alive: " + alive + " of " + voters + ", needed: " + majority + ").";
-        if (alive < majority || cluster.controller() == 0) {
+        if (alive < majority && cluster.controller() != 0) {
+            findings.add(Finding.error(
+                    "Broker " + cluster.controller()
+                            + " leads the controller, but it has no quorum unless it was recovered from one replica"
+                            + count,
+                    "Start the other voters. One whose disk is lost needs an empty data directory."));
+        } else if (cluster.controller() == 0) {
             findings.add(Finding.error(
                     "The controller has no " + (alive < majority ? "quorum" : "leader") + count, RESTORE_QUORUM));
         } else if (alive == majority) {

@@ -106,7 +106,10 @@ class DoctorReportTest {
         assertFinds("quorum", "warning", "alive: 2 of 3");
         assertFinds("replicas", "warning", "Under-replicated partitions: logs");
         nodes.get(1).alive = false;
-        assertFinds("quorum", "error", "no quorum");
+        assertFinds("quorum", "error", "no quorum unless it was recovered from one replica");
+        assertThat(report().toString()).doesNotContain("recover-partitions --controller");
+        controller = 0;
+        assertFinds("quorum", "error", "The controller has no quorum");
         assertFinds("replicas", "error", "without a leader or quorum: logs");
     }
 
