@@ -66,7 +66,7 @@ public interface ShareGroupService {
 
     /**
      * Applies the acknowledgements to the records that the member holds, and then fails with LEASE_LOST if it did not hold all.
-     * Records that it has recently accepted or rejected in the same way count as held.
+     * Records that it has recently accepted, released or rejected in the same way count as held.
      *
      * @param acknowledgements in offset order, without overlaps
      */

@@ -123,7 +123,9 @@ final class RepeatedSettlementsTest {
         assertThat(hasSettled("worker", REJECT, 1)).isCompletedWithValue(true);
         assertThat(hasSettled("other", ACKNOWLEDGE, 0)).isCompletedWithValue(false);
         assertThat(hasSettled("worker", ACKNOWLEDGE, 1)).isCompletedWithValue(false);
-        assertThat(hasSettled("worker", RETRY, 2)).isCompletedWithValue(false);
+        assertThat(hasSettled("worker", RETRY, 2)).isCompletedWithValue(true);
+        assertThat(hasSettled("worker", RETRY, 0)).isCompletedWithValue(false);
+        assertThat(hasSettled("worker", EXTEND, 2)).isCompletedWithValue(false);
 
         direct.group.barrier = CompletableFuture.failedFuture(new BrokerException(ErrorCode.NO_QUORUM, "cut off"));
         assertThat(hasSettled("other", ACKNOWLEDGE, 0)).isCompletedExceptionally();

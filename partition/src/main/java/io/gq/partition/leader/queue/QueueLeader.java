@@ -265,7 +265,7 @@ public final class QueueLeader {
                 });
     }
 
-    /** Whether the worker has already acknowledged or rejected these records in the same way. Ignores the tokens. */
+    /** Whether the worker has already settled these records in the same way. Ignores the tokens. */
     public CompletableFuture<Boolean> hasSettled(String worker, List<Settlement> settlements) {
         return confirm()
                 .thenApplyAsync(

@@ -36,15 +36,14 @@ record RepeatedSettlements(QueueContext context) {
     }
 
     /**
-     * Whether the worker has settled all of these offsets in the same way, under any lease. Only an acknowledgement and a rejection count:
-     * after the others, the worker may have leased the record again and lost that lease.
+     * Whether the worker has settled all of these offsets in the same way, under any lease. If it has leased a failed record again and lost
+     * that lease, the expiry had the effect that another failure would have.
      */
     boolean areRepeats(String worker, List<Settlement> settlements) {
         List<Settled> own = settled(range -> range.worker() == Settled.hash(worker));
         return settlements.stream()
-                .allMatch(one -> (one.kind() == Settlement.Kind.ACKNOWLEDGE || one.kind() == Settlement.Kind.REJECT)
-                        && without(List.of(new OffsetRange(one.from(), one.to())), own, one.kind())
-                                .isEmpty());
+                .allMatch(one -> without(List.of(new OffsetRange(one.from(), one.to())), own, one.kind())
+                        .isEmpty());
     }
 
     /** In offset order. */
