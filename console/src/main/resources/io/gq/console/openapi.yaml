@@ -242,6 +242,7 @@ paths:
         - $ref: "#/components/parameters/q"
         - {name: sort, in: query, schema: {type: string, enum: [name, "-name", "-records", "-bytes"]}}
         - {name: dead_letter_topics, in: query, schema: {type: boolean}, description: False leaves out the dead-letter topics of queues and routes.}
+        - {name: last_known, in: query, schema: {type: boolean}, description: "True lists what this broker knows, which may be out of date, and works without the controller."}
       responses:
         "200":
           description: OK

@@ -6,7 +6,7 @@ import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.TopicName;
+import io.gq.core.TopicPartition;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ClusterService.TopicMetadata;
@@ -93,8 +93,8 @@ public final class BrokerEndpoint implements BindableService {
         sweep.cancel();
     }
 
-    CompletableFuture<MetadataStatus> confirmMetadata() {
-        return services.cluster().confirmMetadata();
+    ClusterService cluster() {
+        return services.cluster();
     }
 
     ByteBudget produceBudget() {
@@ -135,7 +135,8 @@ public final class BrokerEndpoint implements BindableService {
         if (known.topics().stream().noneMatch(BrokerEndpoint::isAbsent)) {
             return CompletableFuture.completedFuture(known);
         }
-        return confirmMetadata()
+        return cluster()
+                .confirmMetadata()
                 .thenApply(status -> status.confirmed()
                         ? read.get()
                         : new ClusterService.Metadata(
@@ -144,15 +145,16 @@ public final class BrokerEndpoint implements BindableService {
                                 known.imageVersion(),
                                 known.brokers(),
                                 known.topics().stream()
-                                        .map(topic -> isAbsent(topic) && !TopicName.isInternal(topic.name())
+                                        .map(topic -> isAbsent(topic)
                                                 ? new TopicMetadata(topic.name(), null, MetadataStatus.unconfirmed())
                                                 : topic)
                                         .toList()));
     }
 
-    /** The empty name requests only the brokers. */
+    /** The empty name and the controller's request only the brokers. */
     private static boolean isAbsent(TopicMetadata topic) {
         return !topic.name().isEmpty()
+                && !topic.name().equals(TopicPartition.CONTROLLER.topic())
                 && topic.error() != null
                 && MetadataStatus.isAbsence(topic.error().code());
     }

@@ -183,7 +183,7 @@ public final class GrpcFrontDoor implements FrontDoor {
         ServerConfig limits = config.server();
         ServerBuilder<?> builder = transports
                 .apply(listener)
-                .intercept(new MetadataInterceptor(clients::confirmMetadata))
+                .intercept(new MetadataInterceptor(clients.cluster()))
                 .intercept(sizes)
                 .intercept(quotas)
                 .intercept(gate) // runs first

@@ -4,10 +4,10 @@ import io.gq.broker.security.MethodTable;
 import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.TopicName;
+import io.gq.core.service.ClusterService;
 import io.gq.core.service.DryRunNames;
 import io.gq.core.service.MetadataStatus;
 import io.gq.proto.v1.DescribeTopicRequest;
-import io.gq.proto.v1.ListTopicsRequest;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -18,13 +18,12 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Keeps a broker whose metadata is behind from listing too little, or from reporting something as absent. An administrative call starts after
- * a confirmation. Any other call causes one only if it fails with an absence.
+ * a confirmation, which a listing requires. Any other call causes one only if it fails with an absence.
  */
-record MetadataInterceptor(Supplier<CompletableFuture<MetadataStatus>> confirm) implements ServerInterceptor {
+record MetadataInterceptor(ClusterService cluster) implements ServerInterceptor {
 
     /** Services and methods, as prefixes. */
     private static final List<String> ADMINISTRATIVE = List.of(
@@ -39,21 +38,22 @@ record MetadataInterceptor(Supplier<CompletableFuture<MetadataStatus>> confirm) 
 
     private static final String LIST_QUEUES = "gq.v1.Queues/List";
 
-    /** Operators need these while the controller has no quorum. */
-    private static final Set<String> UNCHECKED =
+    /** Operators need these while the controller has no quorum, so they do not wait for it. */
+    private static final Set<String> DIAGNOSTIC =
             Set.of("gq.v1.Admin/DescribeCluster", "gq.v1.Admin/RecoverPartition", "gq.v1.Admin/VerifyPartition");
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String method = DryRunNames.real(call.getMethodDescriptor().getFullMethodName());
-        if (UNCHECKED.contains(method) || MethodTable.access(method).orElse(null) == MethodTable.Access.BROKER) {
+        if (MethodTable.access(method).orElse(null) == MethodTable.Access.BROKER) {
             return next.startCall(call, headers);
         }
-        if (method.equals(LIST_QUEUES) || ADMINISTRATIVE.stream().anyMatch(method::startsWith)) {
-            return new ConfirmedFirst<>(call, confirm.get()).start(next, headers);
+        if (method.equals(LIST_QUEUES)
+                || (!DIAGNOSTIC.contains(method) && ADMINISTRATIVE.stream().anyMatch(method::startsWith))) {
+            return new ConfirmedFirst<>(call, method, cluster.confirmMetadata()).start(next, headers);
         }
-        return next.startCall(new ConfirmedIfAbsent<>(call, confirm), headers);
+        return next.startCall(new ConfirmedIfAbsent<>(call, cluster), headers);
     }
 
     private static boolean isAbsence(Status status, Metadata trailers) {
@@ -65,12 +65,14 @@ record MetadataInterceptor(Supplier<CompletableFuture<MetadataStatus>> confirm) 
     /** Delays the call by not requesting its message. */
     private static final class ConfirmedFirst<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
+        private final String method;
         private final CompletableFuture<MetadataStatus> confirmation;
         private volatile boolean absenceAllowed;
-        private boolean rejected;
+        private volatile boolean rejected;
 
-        ConfirmedFirst(ServerCall<Q, A> call, CompletableFuture<MetadataStatus> confirmation) {
+        ConfirmedFirst(ServerCall<Q, A> call, String method, CompletableFuture<MetadataStatus> confirmation) {
             super(call);
+            this.method = method;
             this.confirmation = confirmation;
         }
 
@@ -78,14 +80,14 @@ record MetadataInterceptor(Supplier<CompletableFuture<MetadataStatus>> confirm) 
             return new SimpleForwardingServerCallListener<>(handler.startCall(this, headers)) {
                 @Override
                 public void onMessage(Q request) {
-                    received(request, confirmation.getNow(MetadataStatus.REPLAYING));
+                    received(request);
                     super.onMessage(request);
                 }
 
                 @Override
                 public void onHalfClose() {
                     if (rejected) {
-                        SessionCall.fail(ConfirmedFirst.this, MetadataStatus.unconfirmed());
+                        SessionCall.fail(ConfirmedFirst.this.delegate(), MetadataStatus.unconfirmed());
                     } else {
                         super.onHalfClose();
                     }
@@ -93,13 +95,27 @@ record MetadataInterceptor(Supplier<CompletableFuture<MetadataStatus>> confirm) 
             };
         }
 
-        private void received(Q request, MetadataStatus status) {
+        private MetadataStatus metadata() {
+            return confirmation.getNow(MetadataStatus.REPLAYING);
+        }
+
+        private void received(Q request) {
+            MetadataStatus status = metadata();
             // Diagnostic tools look for the coordinator's topic, which a cluster without groups lacks.
             absenceAllowed = status.confirmed()
                     || (request instanceof DescribeTopicRequest topic && TopicName.isInternal(topic.getName()));
-            rejected = status == MetadataStatus.REPLAYING
-                    && request instanceof ListTopicsRequest list
-                    && !list.getLastKnown();
+            rejected = !status.confirmed() && UnconfirmedListings.rejects(method, request, status);
+        }
+
+        @Override
+        public void sendMessage(A response) {
+            if (metadata().confirmed()) {
+                super.sendMessage(response);
+            } else if (UnconfirmedListings.foundNothing(response)) {
+                rejected = true;
+            } else {
+                super.sendMessage(UnconfirmedListings.marked(response));
+            }
         }
 
         @Override
@@ -109,7 +125,7 @@ record MetadataInterceptor(Supplier<CompletableFuture<MetadataStatus>> confirm) 
 
         @Override
         public void close(Status status, Metadata trailers) {
-            if (!absenceAllowed && isAbsence(status, trailers)) {
+            if (rejected || (!absenceAllowed && isAbsence(status, trailers))) {
                 SessionCall.fail(delegate(), MetadataStatus.unconfirmed());
             } else {
                 super.close(status, trailers);
@@ -119,11 +135,13 @@ record MetadataInterceptor(Supplier<CompletableFuture<MetadataStatus>> confirm) 
 
     private static final class ConfirmedIfAbsent<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-        private final Supplier<CompletableFuture<MetadataStatus>> confirm;
+        private final ClusterService cluster;
+        private final long startVersion;
 
-        ConfirmedIfAbsent(ServerCall<Q, A> call, Supplier<CompletableFuture<MetadataStatus>> confirm) {
+        ConfirmedIfAbsent(ServerCall<Q, A> call, ClusterService cluster) {
             super(call);
-            this.confirm = confirm;
+            this.cluster = cluster;
+            this.startVersion = cluster.metadataVersion();
         }
 
         @Override
@@ -132,8 +150,8 @@ record MetadataInterceptor(Supplier<CompletableFuture<MetadataStatus>> confirm) 
                 super.close(status, trailers);
                 return;
             }
-            Completions.whenDone(confirm.get(), (metadata, failure) -> {
-                if (metadata == MetadataStatus.CURRENT) {
+            Completions.whenDone(cluster.confirmMetadata(), (metadata, failure) -> {
+                if (metadata == MetadataStatus.CURRENT && cluster.metadataVersion() == startVersion) {
                     super.close(status, trailers);
                 } else {
                     SessionCall.fail(delegate(), MetadataStatus.unconfirmed());

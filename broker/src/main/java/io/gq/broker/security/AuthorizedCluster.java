@@ -110,6 +110,11 @@ record AuthorizedCluster(Permissions permissions, ClusterService service) implem
     }
 
     @Override
+    public long metadataVersion() {
+        return service.metadataVersion();
+    }
+
+    @Override
     public void onNews(Runnable listener) {
         service.onNews(listener);
     }

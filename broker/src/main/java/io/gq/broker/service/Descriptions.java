@@ -20,6 +20,7 @@ import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.TopicDescription;
 import io.gq.proto.v1.Endpoint;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -113,6 +114,10 @@ public final class Descriptions {
                 partition.replicas(),
                 error,
                 leader == null && starting);
+    }
+
+    boolean hearsMajority(List<NodeId> nodes) {
+        return 2 * nodes.stream().filter(heard).count() > nodes.size();
     }
 
     /** Whether a partition without a leader is only waiting for its first election. */

@@ -158,7 +158,21 @@ public final class ImageClusterService implements ClusterService {
 
     @Override
     public CompletableFuture<MetadataStatus> confirmMetadata() {
-        return catchUp.confirm();
+        return catchUp.confirm()
+                .thenApply(status ->
+                        status == MetadataStatus.LAST_KNOWN && !outlivesController() ? MetadataStatus.CUT_OFF : status);
+    }
+
+    private boolean outlivesController() {
+        return !descriptions.hearsMajority(controllerVoters.get())
+                && images.image().topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .anyMatch(partition -> descriptions.hearsMajority(partition.replicas()));
+    }
+
+    @Override
+    public long metadataVersion() {
+        return images.image().version();
     }
 
     @Override

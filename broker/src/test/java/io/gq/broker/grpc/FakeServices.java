@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** A node whose answers a test gives by hand. */
@@ -35,6 +36,7 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
 
     volatile Supplier<CompletableFuture<MetadataStatus>> confirmations =
             () -> CompletableFuture.completedFuture(MetadataStatus.CURRENT);
+    final AtomicLong metadataVersion = new AtomicLong();
 
     static final int MESSAGE_BYTES_MAX = 1 << 20;
 
@@ -184,6 +186,11 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
     @Override
     public CompletableFuture<MetadataStatus> confirmMetadata() {
         return confirmations.get();
+    }
+
+    @Override
+    public long metadataVersion() {
+        return metadataVersion.get();
     }
 
     @Override

@@ -82,7 +82,7 @@ public final class TransferLeaderCommand extends AdminCommand {
     }
 
     private int requireTarget(Admin admin) {
-        PartitionDescription found = Topics.partition(Topics.require(admin, name), partition);
+        PartitionDescription found = Topics.partition(admin.topic(name), partition);
         int node = to == 0 ? found.replicas().get(0) : to;
         if (!found.replicas().contains(node)) {
             throw new GqException(

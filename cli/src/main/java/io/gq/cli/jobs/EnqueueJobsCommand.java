@@ -12,7 +12,6 @@ import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ProgressMeter;
 import io.gq.cli.support.Terminal;
-import io.gq.cli.support.Topics;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
@@ -164,8 +163,7 @@ final class EnqueueJobsCommand extends ClientCommand {
             return change.with("new job queue " + queue);
         }
         if (!JobTopics.deduplicates(
-                Topics.require(client.admin().within(limit), existing.get().topic())
-                        .config())) {
+                client.admin().within(limit).topic(existing.get().topic()).config())) {
             throw new GqException(
                     ErrorCode.TOPIC_EXISTS,
                     "Queue " + queue + " is not a job queue. Convert it with: gq-admin alter-queue " + queue

@@ -3,7 +3,6 @@ package io.gq.cli.queue;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
 import io.gq.client.admin.Admin;
-import io.gq.client.admin.TopicDescription;
 import java.time.Duration;
 
 /** Rejects a --partitions option that could have no effect. */
@@ -14,13 +13,14 @@ public final class PartitionCount {
     /** @throws UsageException if the topic exists with a different partition count */
     public static void check(GqClient client, Duration limit, String topic, int partitions) {
         try (Admin admin = client.admin().within(limit)) {
-            for (TopicDescription existing : admin.listTopics()) {
-                if (existing.name().equals(topic)
-                        && partitions != 0
-                        && existing.partitions().size() != partitions) {
-                    throw new UsageException("--partitions: " + partitions + " (expected: "
-                            + existing.partitions().size() + ", because topic " + topic + " already exists)");
-                }
+            int existing = partitions == 0
+                    ? 0
+                    : admin.findTopic(topic)
+                            .map(found -> found.partitions().size())
+                            .orElse(partitions);
+            if (existing != partitions) {
+                throw new UsageException("--partitions: " + partitions + " (expected: " + existing + ", because topic "
+                        + topic + " already exists)");
             }
         }
     }

@@ -68,7 +68,7 @@ public final class Topics {
 
     /** Returns the topic if producers can write to it. */
     public static TopicDescription requireOpen(Admin admin, String name) {
-        TopicDescription topic = require(admin, name);
+        TopicDescription topic = admin.findTopic(name).orElseGet(() -> admin.topic(name));
         if (topic.loading()) {
             throw new GqException(ErrorCode.TOPIC_LOADING, "Topic '" + name + "' is read-only while it is loading.");
         }

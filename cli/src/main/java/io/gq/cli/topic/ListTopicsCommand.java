@@ -33,6 +33,12 @@ public final class ListTopicsCommand extends AdminCommand {
                     "Also show each topic's records and bytes, counting one replica. Sends a request per topic, with a default timeout of 30s.")
     boolean size;
 
+    @Option(
+            names = "--last-known",
+            description =
+                    "List what one broker knows, which may be out of date. Works while the controller has no quorum.")
+    boolean lastKnown;
+
     public ListTopicsCommand(Terminal terminal) {
         super(terminal);
     }
@@ -43,7 +49,7 @@ public final class ListTopicsCommand extends AdminCommand {
         if (size) {
             heads.addAll(List.of("RECORDS", "BYTES"));
         }
-        List<TopicDescription> topics = admin.listTopics();
+        List<TopicDescription> topics = lastKnown ? admin.lastKnownTopics() : admin.listTopics();
         Map<String, TopicSize> sizes = size ? sizes(admin, topics) : Map.of();
         // Scripts parse this table, so it keeps its columns unless there is something to report.
         boolean anyLoading = topics.stream().anyMatch(TopicDescription::loading);

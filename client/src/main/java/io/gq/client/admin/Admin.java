@@ -28,6 +28,7 @@ import io.gq.proto.v1.DescribeTopicRequest;
 import io.gq.proto.v1.DescribeTopicResponse;
 import io.gq.proto.v1.FinalizeUpgradeRequest;
 import io.gq.proto.v1.ListTopicsRequest;
+import io.gq.proto.v1.ListTopicsResponse;
 import io.gq.proto.v1.RecoverPartitionRequest;
 import io.gq.proto.v1.StoreStatus;
 import io.gq.proto.v1.TransferLeaderRequest;
@@ -38,7 +39,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Manages topics and the cluster. Calls block, retry transient failures on other brokers, and fail after a timeout (30
@@ -50,6 +53,9 @@ public final class Admin implements AutoCloseable {
 
     /** Selects no replica, whereas an empty list of partitions selects all. */
     private static final int NO_PARTITION = -1;
+
+    private static final ListTopicsRequest LAST_KNOWN =
+            ListTopicsRequest.newBuilder().setLastKnown(true).build();
 
     private final ClientRuntime runtime;
     private final Duration timeout;
@@ -116,9 +122,7 @@ public final class Admin implements AutoCloseable {
     }
 
     private TopicDescription requireLeaders(String name) {
-        TopicDescription topic = listTopics().stream()
-                .filter(t -> t.name().equals(name))
-                .findFirst()
+        TopicDescription topic = findTopic(name)
                 .orElseThrow(() -> new GqException(
                         ErrorCode.UNKNOWN_TOPIC, "topic '" + name + "' was deleted while it was being created"));
         List<Integer> leaderless = topic.partitions().stream()
@@ -150,18 +154,39 @@ public final class Admin implements AutoCloseable {
         }
     }
 
-    /** Returns all topics, sorted by name. */
+    /** Returns all topics, sorted by name. It needs a broker that reaches the controller. */
     public List<TopicDescription> listTopics() {
-        return listTopics(ListTopicsRequest.getDefaultInstance());
+        return listTopics(ListTopicsRequest.getDefaultInstance(), unconfirmed -> false);
     }
 
-    /** Like {@link #listTopics()}, but works with a broker that has not reached the controller since it started, and may then lack topics. */
+    /** Like {@link #listTopics()}, but works without the controller, and may therefore be out of date. */
     public List<TopicDescription> lastKnownTopics() {
-        return listTopics(ListTopicsRequest.newBuilder().setLastKnown(true).build());
+        return listTopics(LAST_KNOWN, unconfirmed -> true);
     }
 
-    private List<TopicDescription> listTopics(ListTopicsRequest request) {
-        return plain(AdminGrpc.getListTopicsMethod(), request).getTopicsList().stream()
+    /** Returns a topic if it is among those that the caller may list. Only its absence needs a broker that reaches the controller. */
+    public Optional<TopicDescription> findTopic(String name) {
+        return listTopics(
+                        LAST_KNOWN,
+                        unconfirmed -> unconfirmed.getTopicsList().stream()
+                                .anyMatch(topic -> topic.getName().equals(name)))
+                .stream()
+                .filter(topic -> topic.name().equals(name))
+                .findFirst();
+    }
+
+    /** @param accepted whether a list will do although the controller has not confirmed it */
+    private List<TopicDescription> listTopics(ListTopicsRequest request, Predicate<ListTopicsResponse> accepted) {
+        return runtime
+                .metadata()
+                .anyBroker()
+                .awaitConfirmed(
+                        AdminGrpc.getListTopicsMethod(),
+                        request,
+                        list -> !list.getLastKnown() || accepted.test(list),
+                        timeout)
+                .getTopicsList()
+                .stream()
                 .map(TopicDescriptions::of)
                 .sorted((a, b) -> a.name().compareTo(b.name()))
                 .toList();

@@ -4,7 +4,9 @@ import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.MetadataStatus;
 import io.gq.core.time.Scheduler;
+import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.MetadataRequest;
 import io.gq.proto.v1.MetadataResponse;
 import io.grpc.MethodDescriptor;
@@ -19,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -118,11 +121,29 @@ public final class AnyBroker {
         }
     }
 
+    /** As {@link #await}, but a response that the test rejects counts as one from a broker that cannot reach the controller. */
+    public <Q, R> R awaitConfirmed(MethodDescriptor<Q, R> method, Q request, Predicate<R> confirmed, Duration timeout) {
+        Function<R, @Nullable GqException> refusal = response -> confirmed.test(response)
+                ? null
+                : new GqException(
+                        ErrorCode.NOT_READY,
+                        String.valueOf(MetadataStatus.unconfirmed().getMessage()));
+        try {
+            return awaitReply(method, request, refusal, timeout).value();
+        } catch (CallFailed e) {
+            throw e.reason();
+        }
+    }
+
     /** As {@link #await}, but the reply or the {@link CallFailed} reports whether an earlier attempt may have taken effect. */
     public <Q, R> Reply<R> awaitReply(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        return awaitReply(method, request, answer -> null, timeout);
+    }
+
+    private <Q, R> Reply<R> awaitReply(
+            MethodDescriptor<Q, R> method, Q request, Function<R, @Nullable GqException> refusal, Duration timeout) {
         try {
-            return call(method, request, answer -> null, new Limits(timeout, timeout))
-                    .get();
+            return call(method, request, refusal, new Limits(timeout, timeout)).get();
         } catch (ExecutionException e) {
             Throwable cause = Errors.unwrap(e);
             throw cause instanceof CallFailed failed
@@ -184,6 +205,7 @@ public final class AnyBroker {
         private List<BrokerAddress> round = List.of();
         private int at;
         private boolean uncertain;
+        private @Nullable GqException notReady;
 
         Attempts(MethodDescriptor<Q, R> method, Q request, Function<R, @Nullable GqException> refusal, Limits limits) {
             this.method = method;
@@ -218,6 +240,7 @@ public final class AnyBroker {
                     String where = method.getBareMethodName() + " at " + connection.address();
                     GqException reason = Errors.fromCall(where, failure);
                     boolean cutOff = reason.code() == ErrorCode.BROKER_UNAVAILABLE;
+                    noteIfNotReady(connection, reason);
                     failed(reason, reason.outcomeUnknown() || cutOff);
                     return;
                 }
@@ -225,9 +248,38 @@ public final class AnyBroker {
                 if (reason == null) {
                     result.complete(new Reply<>(answer, uncertain));
                 } else {
+                    noteIfNotReady(connection, reason);
                     failed(reason, reason.outcomeUnknown());
                 }
             });
+        }
+
+        /** A client that uses no topic may know only this broker, which can still name the others. */
+        private void noteIfNotReady(BrokerConnection connection, GqException reason) {
+            if (reason.code() != ErrorCode.NOT_READY) {
+                return;
+            }
+            if (notReady == null && fallback.isEmpty() && view.get().brokers().isEmpty()) {
+                CompletableFuture<?> unused = Calls.unary(
+                                connection.channel(), BrokerGrpc.getMetadataMethod(), BROKERS_ONLY, limits.attempt())
+                        .thenAccept(AnyBroker.this::remember);
+            }
+            notReady = reason;
+        }
+
+        /** The last attempt often fails for a lesser reason, such as a broker that is down or the deadline itself. */
+        private GqException explained(GqException last) {
+            if (notReady == null || last.code() == ErrorCode.NOT_READY) {
+                return last;
+            }
+            return new GqException(
+                    last.code(),
+                    last.getMessage() + " (an earlier attempt: " + notReady.getMessage() + ")",
+                    last.retriable(),
+                    last.outcomeUnknown(),
+                    last.hint(),
+                    last.retryAfter(),
+                    last.getCause());
         }
 
         private void failed(GqException reason, boolean mayHaveHappened) {
@@ -236,7 +288,8 @@ public final class AnyBroker {
             boolean again = reason.retriable() || mayHaveHappened || passing(reason);
             long left = deadline - retries.nanoTime().getAsLong();
             if (!again || left <= wait) {
-                result.completeExceptionally(new CallFailed(again ? reason.atDeadline() : reason, uncertain));
+                result.completeExceptionally(
+                        new CallFailed(again ? explained(reason).atDeadline() : reason, uncertain));
             } else {
                 retries.scheduler().after(Duration.ofNanos(wait), this::next);
             }

@@ -174,10 +174,7 @@ final class JobQueueSetup {
     /** Lists the topics first, because a metadata request waits for an unknown topic to appear. */
     private Optional<TopicView> existingTopic() {
         try (Admin admin = new Admin(runtime).within(timeout)) {
-            return admin.listTopics().stream()
-                    .filter(listed -> listed.name().equals(name))
-                    .findFirst()
-                    .map(listed -> topic());
+            return admin.findTopic(name).map(listed -> topic());
         }
     }
 

@@ -174,7 +174,7 @@ public final class Queues {
         return QueueMessages.description(calls.find(name, timeout));
     }
 
-    /** Returns a queue's settings, or nothing if the responding broker does not know the queue. */
+    /** Returns a queue's settings, or nothing if the queue does not exist. */
     public Optional<QueueDescription> find(String name) {
         return calls.lookup(name, timeout).map(QueueMessages::description);
     }

@@ -64,8 +64,10 @@ public record RestApi(Routes routes, Cluster cluster) {
         new ActivityResource(cluster).register(routes);
         new DoctorResource(cluster).register(routes);
         new MaintenanceResource(cluster, operations).register(routes);
-        routes.wrap(new MetadataCheck(
-                () -> cluster.onWorker(cluster.local().cluster().confirmMetadata()))::guard);
+        routes.wrap(
+                new MetadataCheck(
+                        () -> cluster.onWorker(cluster.local().cluster().confirmMetadata()),
+                        cluster::requireConfirmedMetadata)::guard);
         return new RestApi(routes, cluster);
     }
 }

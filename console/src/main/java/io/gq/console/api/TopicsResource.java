@@ -68,7 +68,8 @@ record TopicsResource(Cluster cluster, Logs logs) {
                 "after",
                 "q",
                 "sort",
-                "dead_letter_topics");
+                "dead_letter_topics",
+                MetadataCheck.LAST_KNOWN);
         routes.get(
                 "/topics/{topic}",
                 request -> details(request.principal(), cluster.topic(request.principal(), request.path("topic"))));

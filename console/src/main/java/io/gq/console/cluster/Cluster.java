@@ -104,19 +104,23 @@ public final class Cluster {
             throw new BrokerException(
                     ErrorCode.UNSUPPORTED_VERSION, "Broker " + self() + " does not support " + name + "; upgrade it.");
         }
+        long version = local().cluster().metadataVersion();
         CompletableFuture<?> result = Async.attempt(() -> run(call, principal, argument));
         Async.onDone(abandoned, (none, failure) -> result.cancel(false));
-        return result.thenApplyAsync(Json::write, backend.workers()).exceptionallyCompose(this::confirmIfAbsent);
+        return result.thenApplyAsync(Json::write, backend.workers())
+                .exceptionallyCompose(failure -> confirmIfAbsent(failure, version));
     }
 
     /** The forwarding broker confirms only its own metadata, so it would take an absence from this one's as final. */
-    private CompletableFuture<byte[]> confirmIfAbsent(Throwable failure) {
+    private CompletableFuture<byte[]> confirmIfAbsent(Throwable failure, long version) {
         if (!MetadataStatus.isAbsence(Failures.cause(failure).code())) {
             return failedFuture(failure);
         }
         return onWorker(local().cluster().confirmMetadata())
-                .thenCompose(status ->
-                        failedFuture(status == MetadataStatus.CURRENT ? failure : MetadataStatus.unconfirmed()));
+                .thenCompose(status -> failedFuture(
+                        status == MetadataStatus.CURRENT && local().cluster().metadataVersion() == version
+                                ? failure
+                                : MetadataStatus.unconfirmed()));
     }
 
     private static <Q, R> CompletableFuture<R> run(Call<Q, R> call, Principal principal, byte[] argument) {
@@ -197,6 +201,11 @@ public final class Cluster {
                                 .filter(node -> !results.containsKey(node))
                                 .map(NodeId::value)
                                 .toList()));
+    }
+
+    /** Waits for an election of the controller, and fails with NOT_READY unless it confirms this broker's metadata. */
+    public CompletableFuture<Void> requireConfirmedMetadata() {
+        return retry(() -> onWorker(local().cluster().confirmMetadata()).thenAccept(MetadataStatus::requireConfirmed));
     }
 
     /** Looks up something that the controller is known to have, but this broker's metadata may not have yet. */

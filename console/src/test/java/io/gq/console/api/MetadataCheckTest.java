@@ -9,6 +9,8 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.MetadataStatus;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,10 +23,20 @@ final class MetadataCheckTest {
     @CsvSource({
         "POST, /queues/{queue}/jobs, true, LAST_KNOWN, found, 0",
         "POST, /queues/{queue}/jobs, false, CURRENT, UNKNOWN_QUEUE, 1",
+        "GET, /queues/{queue}, true, CUT_OFF, found, 0",
+        "GET, /routes/{route}, true, CUT_OFF, found, 1",
+        "GET, /groups, true, CUT_OFF, found, 1",
+        "GET, /users, true, CUT_OFF, NOT_READY, 1",
+        "GET, /definitions, true, LAST_KNOWN, NOT_READY, 1",
+        "POST, /definitions/apply, true, LAST_KNOWN, NOT_READY, 1",
+        "POST, /acls/delete, true, LAST_KNOWN, NOT_READY, 1",
+        "GET, /topics/{topic}/readers, true, LAST_KNOWN, NOT_READY, 1",
+        "GET, /brokers/{broker}, false, CUT_OFF, NOT_READY, 1",
+        "GET, /partitions, false, CAUGHT_UP, found, 1",
         "POST, /queues/{queue}/jobs, false, CAUGHT_UP, found, 1",
         "GET, /queues/{queue}, false, LAST_KNOWN, NOT_READY, 1",
         "GET, /queues, false, CAUGHT_UP, found, 1",
-        "GET, /topics, true, LAST_KNOWN, found, 1",
+        "GET, /topics, true, LAST_KNOWN, NOT_READY, 1",
         "GET, /topics, true, REPLAYING, NOT_READY, 1",
         "GET, /routes/{route}, false, CURRENT, UNKNOWN_QUEUE, 1",
         "GET, /routes/{route}, false, LAST_KNOWN, NOT_READY, 1",
@@ -41,11 +53,13 @@ final class MetadataCheckTest {
             }
             return completedFuture("found");
         });
-        MetadataCheck check = new MetadataCheck(() -> {
+        Supplier<CompletableFuture<MetadataStatus>> confirm = () -> {
             confirmations++;
             known |= status == MetadataStatus.CAUGHT_UP;
             return completedFuture(status);
-        });
+        };
+        MetadataCheck check =
+                new MetadataCheck(confirm, () -> confirm.get().thenAccept(MetadataStatus::requireConfirmed));
 
         String outcome = check.guard(route)
                 .handle(null)

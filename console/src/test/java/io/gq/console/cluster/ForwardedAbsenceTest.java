@@ -19,19 +19,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class ForwardedAbsenceTest {
 
+    private long version;
+
     @ParameterizedTest
     @CsvSource({
-        "UNKNOWN_QUEUE, CURRENT, UNKNOWN_QUEUE",
-        "UNKNOWN_QUEUE, CAUGHT_UP, NOT_READY",
-        "UNKNOWN_TOPIC, LAST_KNOWN, NOT_READY",
-        "UNKNOWN_TOPIC, REPLAYING, NOT_READY",
-        "UNKNOWN_GROUP, LAST_KNOWN, UNKNOWN_GROUP"
+        "UNKNOWN_QUEUE, 0, CURRENT, UNKNOWN_QUEUE",
+        "UNKNOWN_QUEUE, 1, CURRENT, NOT_READY",
+        "UNKNOWN_QUEUE, 0, CAUGHT_UP, NOT_READY",
+        "UNKNOWN_TOPIC, 0, LAST_KNOWN, NOT_READY",
+        "UNKNOWN_TOPIC, 0, REPLAYING, NOT_READY",
+        "UNKNOWN_GROUP, 0, LAST_KNOWN, UNKNOWN_GROUP"
     })
     void shouldReportAnAbsenceToAPeerOnlyFromCurrentMetadata(
-            ErrorCode thrown, MetadataStatus status, ErrorCode expected) {
+            ErrorCode thrown, int changesAfterLookup, MetadataStatus status, ErrorCode expected) {
         Cluster cluster = new Cluster(backend(status));
         Call<String, String> call =
                 cluster.defineRead("find", String.class, new TypeReference<>() {}, (principal, name) -> {
+                    version += changesAfterLookup;
                     throw new BrokerException(thrown, "missing");
                 });
 
@@ -43,11 +47,12 @@ final class ForwardedAbsenceTest {
         assertThat(reported).isEqualTo(expected);
     }
 
-    private static Backend backend(MetadataStatus status) {
+    private Backend backend(MetadataStatus status) {
         ClusterService metadata = (ClusterService) Proxy.newProxyInstance(
                 ClusterService.class.getClassLoader(),
                 new Class<?>[] {ClusterService.class},
-                (proxy, method, arguments) -> completedFuture(status));
+                (proxy, method, arguments) ->
+                        method.getName().equals("metadataVersion") ? (Object) version : completedFuture(status));
         Services services = new Services(
                 null, null, null, null, metadata, null, null, null, null, null, null, null, null, null, null, null);
         return new Backend(

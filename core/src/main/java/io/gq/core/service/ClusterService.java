@@ -60,6 +60,9 @@ public interface ClusterService {
      */
     CompletableFuture<MetadataStatus> confirmMetadata();
 
+    /** Changes with the metadata. If it has since a lookup, a confirmation does not apply to that lookup. */
+    long metadataVersion();
+
     /** Calls back after a leader, a topic's settings or its partitions changed, without saying which. The listener must not wait. */
     void onNews(Runnable listener);
 

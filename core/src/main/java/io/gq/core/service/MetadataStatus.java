@@ -10,8 +10,13 @@ public enum MetadataStatus {
     CURRENT,
     /** The broker has every acknowledged change, but lacked some when the confirmation started. */
     CAUGHT_UP,
-    /** The controller did not respond. The broker lacks what may have changed since it last did. */
+    /**
+     * The controller did not respond, and most of its voters are down or unreachable. The broker still reaches a majority of some partition, so
+     * clients may depend on it. It lacks what may have changed since the controller last responded.
+     */
     LAST_KNOWN,
+    /** The controller did not respond, and another broker is the better choice: this one should reach it, or has no partition to serve. */
+    CUT_OFF,
     /** The controller has not responded since the broker started, so the broker may still be replaying old changes. */
     REPLAYING;
 
@@ -29,6 +34,13 @@ public enum MetadataStatus {
 
     public boolean confirmed() {
         return this == CURRENT || this == CAUGHT_UP;
+    }
+
+    /** @throws BrokerException NOT_READY unless the status is a confirmed one */
+    public void requireConfirmed() {
+        if (!confirmed()) {
+            throw unconfirmed();
+        }
     }
 
     /** Whether the error reports that the metadata lacks something, which is final only if the metadata is confirmed. */

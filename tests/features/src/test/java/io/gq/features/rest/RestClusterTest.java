@@ -1,13 +1,16 @@
 package io.gq.features.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gq.client.GqClient;
+import io.gq.client.admin.Admin;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SharedCluster;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Iterator;
@@ -226,6 +229,13 @@ class RestClusterTest {
         assertThat(api.all(RECORDS + "?limit=9", "/value/data")).contains("kept");
         assertThat(api.get("/brokers/2").at("/error/name").asText()).isEqualTo("BROKER_UNAVAILABLE");
         assertThat(api.get("/rates").get("unavailable_brokers")).hasSize(2);
+        assertThat(api.send(503, "GET", "/topics", "").get("name").asText()).isEqualTo("NOT_READY");
+        assertThat(api.all("/topics?last_known=true", "/name")).contains("logs");
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            Admin admin = client.admin().within(Duration.ofSeconds(2));
+            assertThat(admin.findTopic("logs")).isPresent();
+            assertThatThrownBy(() -> admin.findTopic("unseen")).hasMessageContaining("has not confirmed its metadata");
+        }
         assertThat(api.get("/queues/logs/dead-letters").get("unavailable_partitions"))
                 .hasSize(3);
         assertThat(api.post(503, RECORDS, "").get("name").asText()).isEqualTo("NO_QUORUM");

@@ -77,7 +77,9 @@ class RestJobsTest {
             assertThat(api.get(job).get("progress").asText()).isEqualTo("half");
             settle(204, first, "fail", "{'cause':'busy','delay_ms':600000}");
             api.post(204, job + "/run-now", "");
-            settle(204, lease(), "release", "");
+            JsonNode released = lease();
+            settle(204, released, "release", "");
+            settle(204, released, "release", "");
             JsonNode second = lease();
             assertThat(second.get("attempt").asInt()).isEqualTo(2);
             settle(409, first, "complete", "");
