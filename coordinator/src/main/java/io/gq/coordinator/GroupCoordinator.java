@@ -16,6 +16,7 @@ import io.gq.proto.v1.CommitOffsets;
 import io.gq.proto.v1.CoordinatorCommand;
 import io.gq.proto.v1.DeleteGroup;
 import io.gq.proto.v1.StagedOffsets;
+import io.gq.proto.v1.TransactionRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -252,6 +253,11 @@ public final class GroupCoordinator {
         return transactions;
     }
 
+    /** The transactional ids as this replica knows them, even if it does not lead. */
+    public List<TransactionRecord> transactionRecords() {
+        return transactions.list();
+    }
+
     /** What transactions have staged, as this replica knows it. */
     public List<StagedOffsets> stagedOffsets() {
         return machine.staged().all();
@@ -389,9 +395,13 @@ public final class GroupCoordinator {
                 .orElseGet(() -> knownState(group).thenApply(state -> GroupViews.of(state, true)));
     }
 
-    /** @param inShard whether a group belongs to this shard */
+    /**
+     * The groups as this replica knows them, even if it does not lead.
+     *
+     * @param inShard whether a group belongs to this shard
+     */
     public List<GroupView> views(Predicate<String> inShard) {
-        List<GroupView> views = new ArrayList<>(shares().views(inShard));
+        List<GroupView> views = new ArrayList<>(shares.views(inShard));
         for (Group group : machine.groups()) {
             GroupState state = classic.state(group.name());
             if (state.stored()) {

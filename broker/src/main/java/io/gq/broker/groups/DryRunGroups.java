@@ -55,8 +55,8 @@ public record DryRunGroups(ShardedGroupService groups, ImageHolder images) imple
     }
 
     @Override
-    public CompletableFuture<List<Listed>> list(Principal principal) {
-        return groups.list(principal);
+    public CompletableFuture<List<Listed>> list(Principal principal, List<Integer> shards) {
+        return groups.list(principal, shards);
     }
 
     private <T> CompletableFuture<T> atCoordinator(String group, T result) {

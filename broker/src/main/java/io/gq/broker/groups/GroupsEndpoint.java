@@ -193,7 +193,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void list(ListGroupsRequest request, StreamObserver<ListGroupsResponse> out) {
-        Answers.respond(out, caller -> groups.list(caller), listed -> {
+        Answers.respond(out, caller -> groups.list(caller, request.getShardsList()), listed -> {
             ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
             listed.forEach(group -> response.addGroups(ListedGroup.newBuilder()
                     .setGroup(group.group())

@@ -71,11 +71,26 @@ final class Shard {
     private CompletableFuture<Void> confirm(OptionalLong led) {
         return log.barrier().handle((passed, failure) -> {
             if (failure != null || !replica.leadsReady() || !coordinatedTerm().equals(led)) {
-                throw new BrokerException(
-                        ErrorCode.NOT_LEADER, "The group coordinator may have changed; retry the request.");
+                throw mayHaveChanged();
             }
             return null;
         });
+    }
+
+    /**
+     * Completes once this replica has every acknowledged change, whichever replica leads, and fails with NOT_LEADER if it cannot tell. One
+     * that has been closed still has those that it acknowledged.
+     */
+    CompletableFuture<Void> catchUp() {
+        return log.over()
+                ? CompletableFuture.completedFuture(null)
+                : log.barrier().exceptionally(failure -> {
+                    throw mayHaveChanged();
+                });
+    }
+
+    private static BrokerException mayHaveChanged() {
+        return new BrokerException(ErrorCode.NOT_LEADER, "The group coordinator may have changed; retry the request.");
     }
 
     /** Returns the term in which the coordinator has taken over, if it has. */

@@ -2,6 +2,7 @@ package io.gq.broker.groups;
 
 import io.gq.broker.host.LeaderDuty;
 import io.gq.controller.image.ClusterImage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +14,15 @@ final class ShardDuty implements LeaderDuty {
 
     private final Supplier<@Nullable Shard> shards;
     private final long term;
+    private final Consumer<Shard> onResign;
     private @Nullable Shard shard;
     private long reviewDueMs;
 
     /** @param shards supplies the replica's shard, which is replaced if it has missed records */
-    ShardDuty(Supplier<@Nullable Shard> shards, long term) {
+    ShardDuty(Supplier<@Nullable Shard> shards, long term, Consumer<Shard> onResign) {
         this.shards = shards;
         this.term = term;
+        this.onResign = onResign;
     }
 
     @Override
@@ -43,6 +46,7 @@ final class ShardDuty implements LeaderDuty {
     @Override
     public void close() {
         if (shard != null) {
+            onResign.accept(shard);
             shard.follow();
         }
     }

@@ -55,6 +55,7 @@ public final class ShardedGroupService implements GroupService {
     private final Environment env;
     private final CoordinatorTopicMaker topic;
     private final Map<GroupId, Shard> shards = new ConcurrentHashMap<>();
+    private final ShardListings listings;
     private volatile ImageCatalog catalog;
     private volatile @Nullable TransactionCluster transactionCluster;
 
@@ -88,6 +89,7 @@ public final class ShardedGroupService implements GroupService {
         this.env = env;
         this.topic = new CoordinatorTopicMaker(
                 env.images(), env.proposals(), env.changes()::propose, env.loads(), env.shards(), env.controllers());
+        this.listings = new ShardListings(env, shards.values());
         this.catalog = new ImageCatalog(env.images().image());
     }
 
@@ -103,7 +105,9 @@ public final class ShardedGroupService implements GroupService {
         env.scheduler().every(CHECK_INTERVAL, () -> shards.keySet().forEach(this::host));
         led.add(
                 "groups",
-                (replica, term) -> storesShard(replica) ? new ShardDuty(() -> hostedShard(replica), term) : null);
+                (replica, term) -> storesShard(replica)
+                        ? new ShardDuty(() -> hostedShard(replica), term, listings::keepListing)
+                        : null);
     }
 
     private static boolean storesShard(HostedPartition replica) {
@@ -175,13 +179,8 @@ public final class ShardedGroupService implements GroupService {
         return shard.confirm().thenComposeAsync(leads -> call.apply(shard.coordinator()), env.reads());
     }
 
-    /** Confirms every shard that this broker leads. A listing has no way to name those that it leaves out, so it fails with one of them. */
-    public CompletableFuture<Void> confirmLeading() {
-        return CompletableFuture.allOf(shards.values().stream()
-                        .filter(shard -> shard.replica().leadsReady())
-                        .map(Shard::confirm)
-                        .toArray(CompletableFuture[]::new))
-                .thenRunAsync(() -> {}, env.reads()); // the listing must not run on a thread of Raft
+    public ShardListings listings() {
+        return listings;
     }
 
     private TopicImage coordinatorTopic() {
@@ -210,15 +209,21 @@ public final class ShardedGroupService implements GroupService {
 
     /** Returns the groups of every type that this broker coordinates. */
     List<GroupView> views() {
-        List<GroupView> views = new ArrayList<>();
-        shards.forEach((id, shard) -> {
-            if (shard.replica().leadsReady()) {
-                views.addAll(shard.coordinator()
-                        .views(group ->
-                                shardOf(coordinatorTopic(), group).group().equals(id)));
-            }
-        });
-        return views;
+        return views(shards.values().stream()
+                .filter(shard -> shard.replica().leadsReady())
+                .map(ShardListings.Listed::new)
+                .toList());
+    }
+
+    List<GroupView> views(List<ShardListings.Listed> listed) {
+        return listed.stream()
+                .flatMap(one ->
+                        one
+                                .coordinator()
+                                .views(group ->
+                                        shardOf(coordinatorTopic(), group).partition() == one.shard())
+                                .stream())
+                .toList();
     }
 
     /** Returns the shards that this broker leads. One that is still loading rejects calls with a retriable code. */
@@ -289,10 +294,10 @@ public final class ShardedGroupService implements GroupService {
     }
 
     @Override
-    public CompletableFuture<List<Listed>> list(Principal principal) {
-        return confirmLeading()
-                .thenApply(confirmed -> leading().stream()
-                        .flatMap(shard -> shard.list().stream())
+    public CompletableFuture<List<Listed>> list(Principal principal, List<Integer> wanted) {
+        return (wanted.isEmpty() ? listings.ledIfAllHaveLeaders() : listings.led(wanted))
+                .thenApply(listed -> listed.stream()
+                        .flatMap(one -> one.coordinator().list().stream())
                         .toList());
     }
 

@@ -71,8 +71,8 @@ public record ShardedKafkaGroups(ImageHolder images, ShardedGroupService shards,
     }
 
     @Override
-    public CompletableFuture<Void> confirmList() {
-        return shards.confirmLeading();
+    public CompletableFuture<List<GroupView>> listRecentlyLed(Principal principal) {
+        return shards.listings().recentlyLed(true).thenApply(shards::views); // the metadata holds the share groups
     }
 
     @Override

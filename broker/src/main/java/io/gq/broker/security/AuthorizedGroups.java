@@ -68,8 +68,8 @@ record AuthorizedGroups(Permissions permissions, GroupService service) implement
     }
 
     @Override
-    public CompletableFuture<List<Listed>> list(Principal principal) {
-        return service.list(principal)
+    public CompletableFuture<List<Listed>> list(Principal principal, List<Integer> shards) {
+        return service.list(principal, shards)
                 .thenApply(groups -> groups.stream()
                         .filter(group -> permissions
                                 .authorizer()

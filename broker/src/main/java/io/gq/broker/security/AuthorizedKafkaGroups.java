@@ -75,13 +75,17 @@ record AuthorizedKafkaGroups(Permissions permissions, KafkaGroupService service)
     }
 
     @Override
-    public CompletableFuture<Void> confirmList() {
-        return service.confirmList();
+    public CompletableFuture<List<GroupView>> listRecentlyLed(Principal principal) {
+        return service.listRecentlyLed(principal).thenApply(all -> listed(principal, all));
     }
 
     @Override
     public List<GroupView> list(Principal principal) {
-        return service.list(principal).stream()
+        return listed(principal, service.list(principal));
+    }
+
+    private List<GroupView> listed(Principal principal, List<GroupView> all) {
+        return all.stream()
                 .filter(group -> permissions
                         .authorizer()
                         .allowsOrOwns(

@@ -115,13 +115,22 @@ record AuthorizedTransactions(Permissions permissions, TransactionService servic
     }
 
     @Override
-    public CompletableFuture<Void> confirmList() {
-        return service.confirmList();
+    public CompletableFuture<List<Description>> list(Principal principal, List<Integer> shards) {
+        return service.list(principal, shards).thenApply(all -> listed(principal, all));
+    }
+
+    @Override
+    public CompletableFuture<List<Description>> listRecentlyLed(Principal principal) {
+        return service.listRecentlyLed(principal).thenApply(all -> listed(principal, all));
     }
 
     @Override
     public List<Description> list(Principal principal) {
-        return service.list(principal).stream()
+        return listed(principal, service.list(principal));
+    }
+
+    private List<Description> listed(Principal principal, List<Description> all) {
+        return all.stream()
                 .filter(each -> permissions
                         .authorizer()
                         .allowsOrOwns(

@@ -1,5 +1,6 @@
 package io.gq.broker.transactions;
 
+import io.gq.broker.groups.ShardListings;
 import io.gq.broker.groups.ShardedGroupService;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.metadata.ImageHolder;
@@ -207,8 +208,21 @@ final class ShardedTransactions implements TransactionService {
     }
 
     @Override
-    public CompletableFuture<Void> confirmList() {
-        return shards.confirmLeading();
+    public CompletableFuture<List<Description>> list(Principal principal, List<Integer> wanted) {
+        return shards.listings().led(wanted).thenApply(this::descriptions);
+    }
+
+    @Override
+    public CompletableFuture<List<Description>> listRecentlyLed(Principal principal) {
+        return shards.listings().recentlyLed(false).thenApply(this::descriptions);
+    }
+
+    private List<Description> descriptions(List<ShardListings.Listed> listed) {
+        ClusterImage image = images.image();
+        return listed.stream()
+                .flatMap(one -> one.coordinator().transactionRecords().stream())
+                .map(record -> TransactionDescriptions.of(record, image))
+                .toList();
     }
 
     @Override

@@ -115,7 +115,7 @@ final class TransactionsEndpoint extends TransactionsGrpc.TransactionsImplBase {
     public void list(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> out) {
         respond(
                 out,
-                caller -> transactions.confirmList().thenApply(confirmed -> transactions.list(caller)),
+                caller -> transactions.list(caller, request.getShardsList()),
                 all -> ListTransactionsResponse.newBuilder()
                         .addAllTransactions(all.stream()
                                 .filter(each -> request.getIncludeIdle() || each.startTimeMs() >= 0)

@@ -46,7 +46,7 @@ final class FakeGroups implements GroupService {
     }
 
     @Override
-    public CompletableFuture<List<Listed>> list(Principal principal) {
+    public CompletableFuture<List<Listed>> list(Principal principal, List<Integer> shards) {
         return CompletableFuture.completedFuture(List.of(new Listed("g", 2, 1)));
     }
 

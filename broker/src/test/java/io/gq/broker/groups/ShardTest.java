@@ -189,7 +189,7 @@ class ShardTest {
         replica.changeTerm(term);
         duty.close();
         if (term != PartitionStateMachine.NOT_LEADING) {
-            duty = new ShardDuty(() -> shard, term);
+            duty = new ShardDuty(() -> shard, term, resigned -> {});
             duty.run(0);
         }
         scheduler.runDue();

@@ -1,7 +1,6 @@
 package io.gq.client.group;
 
 import com.google.protobuf.ByteString;
-import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.client.consumer.CommittedOffset;
 import io.gq.client.consumer.Consumer;
@@ -9,6 +8,7 @@ import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
 import io.gq.client.internal.GroupCalls;
+import io.gq.client.internal.LeaderCalls;
 import io.gq.client.internal.TopicView;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
@@ -20,16 +20,14 @@ import io.gq.proto.v1.DescribeGroupResponse;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.GroupMemberInfo;
 import io.gq.proto.v1.GroupOffset;
-import io.gq.proto.v1.ListGroupsResponse;
+import io.gq.proto.v1.GroupsGrpc;
+import io.gq.proto.v1.ListGroupsRequest;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import java.util.TreeMap;
 
 /**
  * Lists, describes and deletes consumer groups, and resets their offsets. Calls block, for up to 10 s by default. This
@@ -58,33 +56,25 @@ public final class Groups {
     /**
      * Returns all groups, sorted by name.
      *
-     * @throws GqException if a group coordinator does not respond
+     * @throws GqException if the list would be incomplete, because a shard has no coordinator or its coordinator does not respond
      */
     public List<GroupSummary> list() {
         if (!exists()) {
             return List.of();
         }
-        return runtime.retry(timeout, this::listed); // a newly elected coordinator cannot respond immediately
-    }
-
-    private List<GroupSummary> listed() {
-        List<CompletableFuture<ListGroupsResponse>> answers = new ArrayList<>();
-        Collection<BrokerAddress> brokers = runtime.metadata().view().brokers().entrySet().stream()
-                .filter(broker -> runtime.metadata().view().alive().contains(broker.getKey()))
-                .map(Map.Entry::getValue)
-                .toList();
-        for (BrokerAddress broker : brokers) {
-            answers.add(GroupCalls.list(runtime, broker, timeout));
-        }
-        List<GroupSummary> groups = new ArrayList<>();
-        for (CompletableFuture<ListGroupsResponse> answer : answers) {
-            Futures.join(answer, "list groups")
-                    .getGroupsList()
-                    .forEach(group ->
-                            groups.add(new GroupSummary(group.getGroup(), group.getMembers(), group.getTopics())));
-        }
-        groups.sort(Comparator.comparing(GroupSummary::group));
-        return groups;
+        Map<String, GroupSummary> byName = new TreeMap<>();
+        new LeaderCalls(runtime, CoordinatorTopic.NAME, timeout)
+                        .everyLeader(
+                                GroupsGrpc.getListMethod(),
+                                shards -> ListGroupsRequest.newBuilder()
+                                        .addAllShards(shards)
+                                        .build())
+                        .stream()
+                        .flatMap(response -> response.getGroupsList().stream())
+                        .forEach(group -> byName.put(
+                                group.getGroup(),
+                                new GroupSummary(group.getGroup(), group.getMembers(), group.getTopics())));
+        return List.copyOf(byName.values());
     }
 
     /** Empty if there is no such topic. */

@@ -1,6 +1,5 @@
 package io.gq.client.internal;
 
-import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.CommitGroupOffsetsRequest;
@@ -15,8 +14,6 @@ import io.gq.proto.v1.GroupHeartbeatResponse;
 import io.gq.proto.v1.GroupsGrpc;
 import io.gq.proto.v1.LeaveGroupRequest;
 import io.gq.proto.v1.LeaveGroupResponse;
-import io.gq.proto.v1.ListGroupsRequest;
-import io.gq.proto.v1.ListGroupsResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -79,17 +76,5 @@ public final class GroupCalls {
                         "Group '" + group
                                 + "' still exists. It was changed or created again after a request to delete it"
                                 + " got no response."));
-    }
-
-    /** The groups that one broker coordinates. */
-    public static CompletableFuture<ListGroupsResponse> list(
-            ClientRuntime runtime, BrokerAddress broker, Duration timeout) {
-        return runtime.connections()
-                .to(broker)
-                .thenCompose(connection -> Calls.unary(
-                        connection.channel(),
-                        GroupsGrpc.getListMethod(),
-                        ListGroupsRequest.getDefaultInstance(),
-                        timeout));
     }
 }

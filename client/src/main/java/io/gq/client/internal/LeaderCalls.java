@@ -8,12 +8,15 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Calls about a topic that the leaders of its partitions answer; again while there is none, until the time is over. Safe for use by many threads. */
 public final class LeaderCalls {
@@ -54,7 +57,7 @@ public final class LeaderCalls {
                 answers.add(answer);
                 told.addAll(partitions.apply(answer));
             }
-            if (told.size() < view.partitions().size()) {
+            if (!IntStream.range(0, view.partitions().size()).allMatch(told::contains)) {
                 throw new GqException(
                         ErrorCode.LEADER_NOT_AVAILABLE, "topic " + topic + ": not all of its partitions have a leader");
             }
@@ -62,26 +65,35 @@ public final class LeaderCalls {
         });
     }
 
-    /** Asks each broker that leads a partition once. Fails unless every partition has a leader. */
-    public <Q, R> List<R> everyLeader(MethodDescriptor<Q, R> method, Q request) {
+    /**
+     * Asks each broker that leads a partition once. Fails unless every partition has a leader.
+     *
+     * @param request for the partitions that a broker leads; it must reject the request if it does not
+     */
+    public <Q, R> List<R> everyLeader(MethodDescriptor<Q, R> method, Function<List<Integer>, Q> request) {
         return runtime.retry(timeout, LeaderCalls::mayRepeat, () -> {
             TopicView view = Futures.join(runtime.metadata().topicNow(topic, timeout), "metadata of " + topic);
-            List<CompletableFuture<R>> calls = view.partitions().stream()
-                    .map(PartitionView::leader)
-                    .distinct()
-                    .map(node -> runtime.metadata()
-                            .view()
-                            .address(node)
-                            .orElseThrow(() -> new GqException(
-                                    ErrorCode.LEADER_NOT_AVAILABLE,
-                                    "Not all partitions of " + topic + " have a leader.")))
+            Map<BrokerAddress, List<Integer>> led = new LinkedHashMap<>();
+            for (int partition = 0; partition < view.partitions().size(); partition++) {
+                BrokerAddress leader = runtime.metadata()
+                        .view()
+                        .address(view.partitions().get(partition).leader())
+                        .orElseThrow(() -> new GqException(
+                                ErrorCode.LEADER_NOT_AVAILABLE, "Not all partitions of " + topic + " have a leader."));
+                led.computeIfAbsent(leader, address -> new ArrayList<>()).add(partition);
+            }
+            List<CompletableFuture<R>> calls = led.entrySet().stream()
                     .map(leader -> at(
-                            runtime, leader, method, request, runtime.config().requestTimeout()))
+                            runtime,
+                            leader.getKey(),
+                            method,
+                            request.apply(leader.getValue()),
+                            runtime.config().requestTimeout()))
                     .toList();
             List<R> responses = calls.stream()
                     .map(call -> Futures.join(call, String.valueOf(method.getBareMethodName())))
                     .toList();
-            // A broker that has lost a partition meanwhile responds without it, and the response does not say so.
+            // A broker before 0.5.0 that has lost a partition meanwhile responds without it.
             TopicView after = Futures.join(runtime.metadata().topicNow(topic, timeout), "metadata of " + topic);
             if (!leaders(after).equals(leaders(view))) {
                 throw new GqException(ErrorCode.LEADER_NOT_AVAILABLE, "The leaders of " + topic + " have changed.");

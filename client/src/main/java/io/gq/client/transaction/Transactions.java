@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Lists and aborts transactions. Calls block, for up to 10 s by default. This class is thread-safe. */
 public final class Transactions {
@@ -61,8 +62,10 @@ public final class Transactions {
     }
 
     private List<TransactionDescription> list(boolean includeIdle) {
-        ListTransactionsRequest request =
-                ListTransactionsRequest.newBuilder().setIncludeIdle(includeIdle).build();
+        Function<List<Integer>, ListTransactionsRequest> request = shards -> ListTransactionsRequest.newBuilder()
+                .setIncludeIdle(includeIdle)
+                .addAllShards(shards)
+                .build();
         Map<String, TransactionDescription> byId = new TreeMap<>();
         try {
             new LeaderCalls(runtime, CoordinatorTopic.NAME, timeout)

@@ -1,5 +1,6 @@
 package io.gq.console.api;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -22,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -58,10 +60,13 @@ final class Coordinators {
         }
     }
 
+    /** The shards that a broker must cover. Brokers before 0.5.0 ignore them, and send null in their place. */
+    record Shards(List<Integer> numbers) {}
+
     private record Reset(String group, List<Change> changes) {}
 
     private final Cluster cluster;
-    private final Call<Void, List<Listed>> list;
+    private final Call<Shards, List<Listed>> list;
     private final Call<String, Group> describe;
     private final Call<String, Void> delete;
     private final Call<Reset, Void> reset;
@@ -71,9 +76,9 @@ final class Coordinators {
         this.cluster = cluster;
         list = cluster.defineRead(
                 "groups.list",
-                Void.class,
+                Shards.class,
                 new TypeReference<>() {},
-                (principal, none) -> groups().list(principal)
+                (principal, shards) -> groups().list(principal, numbers(shards))
                         .thenApply(all -> all.stream()
                                 .map(group -> new Listed(group.group(), group.members(), group.topics()))
                                 .toList()));
@@ -98,19 +103,50 @@ final class Coordinators {
         return gather(request, list, Listed::name);
     }
 
-    /** Merges the lists of all coordinators into one page. */
-    <T> CompletableFuture<Page<T>> gather(Request request, Call<Void, List<T>> call, Function<T, String> name) {
-        return cluster.gather(request.principal(), call, null).thenApply(gathered -> {
-            Map<String, T> items = new HashMap<>();
-            gathered.results().values().forEach(listed -> listed.forEach(item -> items.put(name.apply(item), item)));
-            List<Integer> missing = cluster.findTopic(request.principal(), CoordinatorTopic.NAME).stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .filter(shard ->
-                            shard.leader() == null || !gathered.results().containsKey(shard.leader()))
-                    .map(TopicDescription.Partition::partition)
-                    .toList();
-            return Page.byName(request, items.values(), name).withUnavailablePartitions(missing);
+    static List<Integer> numbers(@Nullable Shards shards) {
+        return shards == null ? List.of() : shards.numbers();
+    }
+
+    /** Merges the lists of all coordinators into one page, which names the shards that it lacks. */
+    <T> CompletableFuture<Page<T>> gather(Request request, Call<Shards, List<T>> call, Function<T, String> name) {
+        Principal principal = request.principal();
+        return topic(principal).thenCompose(topic -> {
+            List<TopicDescription.Partition> shards =
+                    topic.map(TopicDescription::partitions).orElse(List.of());
+            Map<NodeId, List<Integer>> led = new HashMap<>();
+            for (TopicDescription.Partition shard : shards) {
+                if (shard.leader() != null) {
+                    led.computeIfAbsent(shard.leader(), node -> new ArrayList<>())
+                            .add(shard.partition());
+                }
+            }
+            Map<String, T> items = new ConcurrentHashMap<>();
+            return Async.map(
+                            List.copyOf(led.entrySet()),
+                            leader -> cluster.at(leader.getKey(), principal, call, new Shards(leader.getValue()))
+                                    .handle((listed, failure) -> {
+                                        if (failure != null) {
+                                            if (!Failures.isOutage(failure)) {
+                                                Failures.tolerate(failure, ErrorCode.UNSUPPORTED_VERSION);
+                                            }
+                                            return List.<Integer>of();
+                                        }
+                                        listed.forEach(item -> items.put(name.apply(item), item));
+                                        return leader.getValue();
+                                    }))
+                    .thenApply(covered -> Page.byName(request, items.values(), name)
+                            .withUnavailablePartitions(
+                                    Page.missing(shards.size(), covered.stream().flatMap(List::stream))));
         });
+    }
+
+    /** Empty if the controller has confirmed that there has never been a group or transaction. */
+    private CompletableFuture<Optional<TopicDescription>> topic(Principal principal) {
+        Optional<TopicDescription> known = cluster.findTopic(principal, CoordinatorTopic.NAME);
+        return known.isPresent()
+                ? completedFuture(known)
+                : cluster.requireConfirmedMetadata()
+                        .thenApply(confirmed -> cluster.findTopic(principal, CoordinatorTopic.NAME));
     }
 
     CompletableFuture<Group> describe(Principal principal, String group) {
@@ -127,10 +163,11 @@ final class Coordinators {
     }
 
     private <R> CompletableFuture<R> callExisting(Principal principal, String group, Call<String, R> call) {
-        return cluster.findTopic(principal, CoordinatorTopic.NAME).isPresent()
-                ? call(principal, group, call, group)
-                : failedFuture(new BrokerException(
-                        ErrorCode.UNKNOWN_GROUP, "Group " + Failures.quote(group) + " does not exist."));
+        return topic(principal)
+                .thenCompose(topic -> topic.isPresent()
+                        ? call(principal, group, call, group)
+                        : failedFuture(new BrokerException(
+                                ErrorCode.UNKNOWN_GROUP, "Group " + Failures.quote(group) + " does not exist.")));
     }
 
     /** If the coordinators' topic is missing, the local service creates it and asks for a retry. */

@@ -30,19 +30,19 @@ final class TransactionsResource {
     private record Aborted(boolean aborted) {}
 
     private final Coordinators coordinators;
-    private final Call<Void, List<Transaction>> list;
+    private final Call<Coordinators.Shards, List<Transaction>> list;
     private final Call<String, Boolean> abort;
 
     TransactionsResource(Cluster cluster, Coordinators coordinators) {
         this.coordinators = coordinators;
         list = cluster.defineRead(
                 "transactions.list",
-                Void.class,
+                Coordinators.Shards.class,
                 new TypeReference<>() {},
-                (principal, none) -> cluster.local()
+                (principal, shards) -> cluster.local()
                         .transactions()
-                        .confirmList()
-                        .thenApply(confirmed -> cluster.local().transactions().list(principal).stream()
+                        .list(principal, Coordinators.numbers(shards))
+                        .thenApply(all -> all.stream()
                                 .filter(each -> each.startTimeMs() >= 0)
                                 .map(TransactionsResource::view)
                                 .toList()));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.gq.console.cluster.Backend;
+import io.gq.console.http.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -85,6 +86,14 @@ class ContractTest {
         assertThat(current)
                 .as("Brokers of neighbouring versions exchange these. Record only new calls and new optional fields.")
                 .hasSameTextualContentAs(Path.of("src/test/resources/forwarded-calls.txt"));
+    }
+
+    @Test
+    void shouldExchangeTheShardsOfAListingWithABrokerThatTakesNoArgument() {
+        assertThat(Json.readFromPeer(Json.write(new Coordinators.Shards(List.of(1))), Void.class))
+                .isNull();
+        assertThat(Coordinators.numbers(Json.readFromPeer(Json.write(null), Coordinators.Shards.class)))
+                .isEmpty();
     }
 
     private static String shape(JavaType type) {

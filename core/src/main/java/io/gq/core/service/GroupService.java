@@ -167,7 +167,16 @@ public interface GroupService {
     record Listed(String group, int members, int topics) {}
 
     /** The groups whose coordinator this node leads. */
-    CompletableFuture<List<Listed>> list(Principal principal);
+    default CompletableFuture<List<Listed>> list(Principal principal) {
+        return list(principal, List.of());
+    }
+
+    /**
+     * Returns every acknowledged group of the shards, or fails with a retriable code unless this node leads all of them.
+     *
+     * @param shards empty: those that this node leads, and the call fails while any shard has no leader
+     */
+    CompletableFuture<List<Listed>> list(Principal principal, List<Integer> shards);
 
     /** Deletes a group without members, with its offsets. */
     CompletableFuture<Void> delete(Principal principal, String group);

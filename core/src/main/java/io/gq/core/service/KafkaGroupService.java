@@ -73,10 +73,13 @@ public interface KafkaGroupService {
 
     CompletableFuture<GroupView> describe(Principal principal, String group);
 
-    /** Completes once {@link #list} includes everything that was acknowledged before the call, or fails with a retriable code. */
-    CompletableFuture<Void> confirmList();
+    /**
+     * Returns this broker's part of a list that the caller merges from all brokers: the groups of the shards that it leads, or led a few
+     * seconds ago. Fails with a retriable code if the merged list could be incomplete.
+     */
+    CompletableFuture<List<GroupView>> listRecentlyLed(Principal principal);
 
-    /** Returns the groups that this broker coordinates. */
+    /** Returns the groups that this broker coordinates, without confirming that it still does. */
     List<GroupView> list(Principal principal);
 
     /** Deletes a group without members, with its offsets or queues. Its settings remain. */

@@ -199,10 +199,17 @@ public interface TransactionService {
      */
     CompletableFuture<ProducerIdentity> commit(Principal principal, Producer producer, Written written);
 
-    /** Completes once {@link #list} includes everything that was acknowledged before the call, or fails with a retriable code. */
-    CompletableFuture<Void> confirmList();
+    /**
+     * Returns every acknowledged transactional id of the shards, or fails with a retriable code unless this broker leads all of them.
+     *
+     * @param shards empty: those that this broker leads
+     */
+    CompletableFuture<List<Description>> list(Principal principal, List<Integer> shards);
 
-    /** Returns the transactional ids that this broker coordinates, in every state. Cheap enough for a metrics scrape. */
+    /** Like {@link KafkaGroupService#listRecentlyLed}, for transactional ids. */
+    CompletableFuture<List<Description>> listRecentlyLed(Principal principal);
+
+    /** Returns the transactional ids that this broker coordinates, in every state. Unconfirmed, and cheap enough for a metrics scrape. */
     List<Description> list(Principal principal);
 
     /** Fails with UNKNOWN_TRANSACTIONAL_ID if the id does not exist. */

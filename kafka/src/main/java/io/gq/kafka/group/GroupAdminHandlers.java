@@ -36,9 +36,9 @@ record GroupAdminHandlers(KafkaGroupService groups, AuthorizedOperations operati
     CompletableFuture<ListGroupsResponseData> list(RequestContext context, ListGroupsRequestData request) {
         Predicate<String> states = filter(request.statesFilter());
         Predicate<String> types = filter(request.typesFilter());
-        return groups.confirmList()
-                .thenApply(confirmed -> new ListGroupsResponseData()
-                        .setGroups(groups.list(context.principal()).stream()
+        return groups.listRecentlyLed(context.principal())
+                .thenApply(all -> new ListGroupsResponseData()
+                        .setGroups(all.stream()
                                 .map(group -> new ListedGroup()
                                         .setGroupId(group.name())
                                         .setProtocolType(group.protocolType())

@@ -12,6 +12,7 @@ import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaErrors;
 import io.gq.kafka.api.RequestContext;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -28,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 record TransactionAdminHandlers(TransactionService transactions, InstantSource clock) {
 
     CompletableFuture<ListTransactionsResponseData> list(RequestContext context, ListTransactionsRequestData request) {
-        return transactions.confirmList().thenApply(confirmed -> listed(context, request));
+        return transactions.listRecentlyLed(context.principal()).thenApply(all -> listed(request, all));
     }
 
-    private ListTransactionsResponseData listed(RequestContext context, ListTransactionsRequestData request) {
+    private ListTransactionsResponseData listed(ListTransactionsRequestData request, List<Description> all) {
         Set<String> states = Set.copyOf(request.stateFilters());
         Set<Long> producers = Set.copyOf(request.producerIdFilters());
         Predicate<String> ids = idFilter(request.transactionalIdPattern());
@@ -40,7 +41,7 @@ record TransactionAdminHandlers(TransactionService transactions, InstantSource c
                 .setUnknownStateFilters(states.stream()
                         .filter(state -> TransactionState.parse(state) == TransactionState.UNKNOWN)
                         .toList());
-        for (Description each : transactions.list(context.principal())) {
+        for (Description each : all) {
             if ((states.isEmpty() || states.contains(name(each.state())))
                     && (producers.isEmpty()
                             || producers.contains(each.producer().producerId()))

@@ -14,6 +14,7 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.GroupView;
 import io.gq.core.service.HalfMessageService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
@@ -27,16 +28,30 @@ import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.DeadLetterScan;
 import io.gq.proto.v1.DescribeTopicRequest;
+import io.gq.proto.v1.GroupsGrpc;
+import io.gq.proto.v1.IssuersGrpc;
 import io.gq.proto.v1.JobsRequest;
 import io.gq.proto.v1.JobsResponse;
+import io.gq.proto.v1.LeaseRequest;
 import io.gq.proto.v1.ListDeadLettersRequest;
+import io.gq.proto.v1.ListGroupsRequest;
+import io.gq.proto.v1.ListQueuesRequest;
+import io.gq.proto.v1.ListQueuesResponse;
+import io.gq.proto.v1.ListRoutesRequest;
 import io.gq.proto.v1.ListScheduledRequest;
 import io.gq.proto.v1.ListTopicsRequest;
 import io.gq.proto.v1.ListTransactionsRequest;
+import io.gq.proto.v1.MovesGrpc;
 import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.RoutesGrpc;
 import io.gq.proto.v1.SchedulesGrpc;
+import io.gq.proto.v1.SecurityGrpc;
+import io.gq.proto.v1.SettleRequest;
+import io.gq.proto.v1.Settlement;
+import io.gq.proto.v1.SettlementKind;
 import io.gq.proto.v1.TopicInfo;
 import io.gq.proto.v1.TransactionsGrpc;
+import io.gq.proto.v1.TransferLeaderRequest;
 import io.gq.simulation.cluster.Cluster;
 import io.gq.simulation.network.Host;
 import io.gq.simulation.network.Link;
@@ -46,7 +61,9 @@ import io.gq.simulation.workload.client.CallFailure;
 import io.gq.simulation.workload.client.Router;
 import io.gq.simulation.world.SimulatedProcess;
 import io.gq.simulation.world.World;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,6 +76,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -172,7 +190,7 @@ final class StaleReadsTest {
             calls.put(
                     "Kafka's groups",
                     () -> scene.service(
-                            coordinator, all -> all.groupProtocols().groups().confirmList()));
+                            coordinator, all -> all.groupProtocols().groups().listRecentlyLed(ADMIN)));
             calls.put(
                     "transactions",
                     () -> scene.client.call(
@@ -216,6 +234,183 @@ final class StaleReadsTest {
     }
 
     @Test
+    void shouldListNoGroupsOrTransactionsWhileShardsHaveNoLeader() {
+        simulate(scene -> {
+            scene.createJobQueue();
+            int node = scene.join(new Member(GROUP, "first"));
+            Map<String, Supplier<Object>> calls = Map.of(
+                    "groups", () -> scene.service(node, all -> all.groups().list(ADMIN)),
+                    "a shard's groups",
+                            () -> scene.service(node, all -> all.groups().list(ADMIN, List.of(scene.shard()))),
+                    "a shard's transactions",
+                            () -> scene.service(node, all -> all.transactions().list(ADMIN, List.of(scene.shard()))),
+                    "Kafka's groups", () -> scene.kafkaGroups(node),
+                    "Kafka's transactions",
+                            () -> scene.service(node, all -> all.transactions().listRecentlyLed(ADMIN)));
+            assertThat(scene.together(calls)).doesNotContainValue(RETRY);
+
+            scene.isolate(1);
+            scene.isolate(2);
+            scene.stage.pause(Duration.ofSeconds(15));
+
+            assertThat(scene.together(calls).values()).containsOnly(RETRY);
+        });
+    }
+
+    @Test
+    void shouldLoseNoGroupOrTransactionOfAShardThatMovesDuringAListing() {
+        simulate(scene -> {
+            scene.createJobQueue();
+            int former = scene.join(new Member(GROUP, "first"));
+            var unused = scene.service(former, all -> all.transactions().initProducer(ADMIN, GROUP, TIMEOUT, null));
+            int next = former % 3 + 1;
+            scene.stage.pause(Duration.ofSeconds(4));
+            assertThat(scene.kafkaGroups(next)).isEmpty();
+
+            var transfer = TransferLeaderRequest.newBuilder()
+                    .setTopic(CoordinatorTopic.NAME)
+                    .setPartition(scene.shard())
+                    .setToNode(next)
+                    .build();
+            scene.client.call(former, AdminGrpc.getTransferLeaderMethod(), transfer, TIMEOUT);
+            scene.stage.pause(Duration.ofSeconds(1));
+
+            assertThat(scene.kafkaGroups(former)).containsExactly(GROUP);
+            assertThat(scene.<List<?>>service(
+                            former,
+                            all -> all.transactions().listRecentlyLed(ADMIN).thenApply(list -> list)))
+                    .hasSize(1);
+            var groups = ListGroupsRequest.newBuilder().addShards(scene.shard()).build();
+            var transactions = ListTransactionsRequest.newBuilder()
+                    .addShards(scene.shard())
+                    .setIncludeIdle(true)
+                    .build();
+            Function<Integer, Map<String, Supplier<Object>>> named = node -> Map.of(
+                    "groups",
+                            () -> scene.client
+                                    .call(node, GroupsGrpc.getListMethod(), groups, TIMEOUT)
+                                    .getGroupsCount(),
+                    "transactions",
+                            () -> scene.client
+                                    .call(node, TransactionsGrpc.getListMethod(), transactions, TIMEOUT)
+                                    .getTransactionsCount());
+            assertThat(scene.together(named.apply(former)).values()).containsOnly(RETRY);
+            assertThat(scene.together(named.apply(next))).isEqualTo(Map.of("groups", "0", "transactions", "1"));
+
+            scene.stage.pause(Duration.ofSeconds(3));
+            assertThat(scene.kafkaGroups(former)).isEmpty();
+            assertThat(scene.kafkaGroups(next)).containsExactly(GROUP);
+        });
+    }
+
+    @Test
+    void shouldRejectTheListingsOfABrokerThatIsCutOffButLetClientsStart() {
+        simulate(scene -> {
+            scene.createJobQueue();
+            Map<String, Supplier<Object>> listings = new LinkedHashMap<>();
+            Stream.of(
+                            AdminGrpc.getServiceDescriptor(),
+                            SecurityGrpc.getServiceDescriptor(),
+                            IssuersGrpc.getServiceDescriptor(),
+                            RoutesGrpc.getServiceDescriptor(),
+                            MovesGrpc.getServiceDescriptor(),
+                            QueuesGrpc.getServiceDescriptor())
+                    .flatMap(service -> service.getMethods().stream())
+                    .filter(method -> method.getFullMethodName().matches(".*/List(?!DeadLetters).*"))
+                    .forEach(method ->
+                            listings.put(method.getFullMethodName(), () -> scene.callWithDefaults(1, method)));
+            listings.put(
+                    "unknown queue",
+                    () -> scene.queues(1, ListQueuesRequest.newBuilder().setName("unknown")));
+            listings.put(
+                    "unknown route",
+                    () -> scene.client.call(
+                            1,
+                            RoutesGrpc.getListMethod(),
+                            ListRoutesRequest.newBuilder().setName("unknown").build(),
+                            TIMEOUT));
+            listings.put("groups", () -> scene.callWithDefaults(1, GroupsGrpc.getListMethod()));
+            listings.put("coordinators", () -> scene.router.lookUp(1, CoordinatorTopic.NAME));
+            assertThat(scene.together(listings)).hasSize(14).doesNotContainValue(RETRY);
+
+            scene.isolate(1);
+
+            for (int seconds : List.of(0, 30)) {
+                scene.stage.pause(Duration.ofSeconds(seconds));
+                assertThat(scene.together(listings))
+                        .allSatisfy(
+                                (name, outcome) -> assertThat(outcome).as(name).isEqualTo(RETRY));
+            }
+            assertThat(List.of(
+                            scene.queues(1, ListQueuesRequest.newBuilder().setName(QUEUE)),
+                            scene.queues(1, ListQueuesRequest.newBuilder().setMax(1))))
+                    .allMatch(response -> response.getLastKnown() && response.getQueuesCount() == 1);
+            var lastKnown = ListTopicsRequest.newBuilder().setLastKnown(true).build();
+            assertThat(scene.client
+                            .call(1, AdminGrpc.getListTopicsMethod(), lastKnown, TIMEOUT)
+                            .getLastKnown())
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void shouldMarkTheTopicsOfABrokerThatServesPartitionsWithoutAController() {
+        simulate(scene -> {
+            var single = new TopicService.NewTopic("single", 3, 1, Map.of());
+            var unused = scene.service(1, all -> all.topics().create(ADMIN, single, TIMEOUT));
+            assertThat(scene.callWithDefaults(1, AdminGrpc.getListTopicsMethod())
+                            .getLastKnown())
+                    .isFalse();
+
+            scene.isolate(2);
+            scene.isolate(3);
+            scene.stage.pause(Duration.ofSeconds(15));
+
+            var topics = scene.callWithDefaults(1, AdminGrpc.getListTopicsMethod());
+            assertThat(topics.getLastKnown()).isTrue();
+            assertThat(topics.getTopicsCount()).isOne();
+        });
+    }
+
+    @Test
+    void shouldAcceptABatchOfSettlementsThatIsRepeatedAtTheNextLeader() {
+        simulate(scene -> {
+            scene.createJobQueue();
+            List.of("a", "b", "c", "d").forEach(scene::enqueue);
+            int leader = scene.leader(PARTITION);
+            var lease = LeaseRequest.newBuilder()
+                    .setQueue(QUEUE)
+                    .setWorker("w")
+                    .setRecordsMax(4)
+                    .setBytesMax(1 << 20)
+                    .build();
+            long token = scene.client
+                    .call(leader, QueuesGrpc.getLeaseMethod(), lease, TIMEOUT)
+                    .getRecords(0)
+                    .getToken();
+            SettleRequest.Builder batch = SettleRequest.newBuilder().setQueue(QUEUE);
+            for (String kind : List.of("ACKNOWLEDGE", "RELEASE", "RETRY", "REJECT")) {
+                batch.addSettlements(Settlement.newBuilder()
+                        .setKind(SettlementKind.valueOf("SETTLEMENT_KIND_" + kind))
+                        .setFromOffset(batch.getSettlementsCount())
+                        .setToOffset(batch.getSettlementsCount() + 1L)
+                        .setToken(token)
+                        .setCause("text"));
+            }
+            assertThat(scene.settle(leader, batch)).containsExactly("", "", "", "");
+
+            scene.isolate(leader);
+            scene.stage.pause(Duration.ofSeconds(3));
+            int next = scene.leader(PARTITION);
+
+            assertThat(next).isNotEqualTo(leader);
+            assertThat(scene.settle(next, batch)).containsExactly("", "", "", "");
+            batch.getSettlementsBuilder(1).setKind(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE);
+            assertThat(scene.settle(next, batch)).containsExactly("", "LEASE_LOST", "", "");
+        });
+    }
+
+    @Test
     void shouldWaitForMetadataThatIsLateAndReportNothingAsAbsentWithoutIt() {
         simulate(scene -> {
             scene.createJobQueue();
@@ -252,7 +447,6 @@ final class StaleReadsTest {
             links.forEach(Link::cut);
             scene.createTopic(controller, "unseen");
             assertThat(scene.together(lookups.apply("unseen")).values()).containsOnly(RETRY);
-            assertThat(scene.topics(behind)).contains(QUEUE);
             assertThat(scene.describe(behind, QUEUE)).isEqualTo(QUEUE);
             assertThat(outcome(() -> scene.describe(behind, CoordinatorTopic.NAME)))
                     .isEqualTo("UNKNOWN_TOPIC");
@@ -265,13 +459,17 @@ final class StaleReadsTest {
             var partition = new ShareGroupService.Partition(scene.createJobQueue(), 0);
             Member member = new Member(GROUP, "first");
             scene.join(member);
-            List.of("a", "b", "c").forEach(scene::enqueue);
+            List.of("a", "b", "c", "d", "e").forEach(scene::enqueue);
             int leader = scene.leader(PARTITION);
             var fetch = new ShareGroupService.Fetch(member, Set.of(partition), 10, 1 << 20, Duration.ofSeconds(1));
             assertThat(scene.service(leader, all -> shares(all).acquire(ADMIN, fetch))
                             .records())
                     .isNotEmpty();
             assertThat(scene.accept(leader, member, partition, 1, 2)).isEqualTo("null");
+            var failures = List.of(
+                    new Acknowledgement(3, 4, Acknowledgement.Type.RELEASE),
+                    new Acknowledgement(4, 5, Acknowledgement.Type.REJECT));
+            assertThat(scene.acknowledge(leader, member, partition, failures)).isEqualTo("null");
 
             scene.isolate(leader);
             assertThat(scene.accept(leader, member, partition, 1, 2)).isEqualTo(RETRY);
@@ -282,6 +480,7 @@ final class StaleReadsTest {
             assertThat(scene.accept(next, new Member(GROUP, "other"), partition, 1, 2))
                     .isEqualTo("LEASE_LOST");
             assertThat(scene.accept(next, member, partition, 0, 3)).isEqualTo("null");
+            assertThat(scene.acknowledge(next, member, partition, failures)).isEqualTo("null");
             assertThat(scene.accept(next, member, partition, 0, 4)).isEqualTo("LEASE_LOST");
         });
     }
@@ -327,6 +526,7 @@ final class StaleReadsTest {
         final Client client;
         final Router router;
         private final Cluster cluster;
+        private int shards;
 
         Scene(SimulatedProcess process) {
             cluster = new Cluster(process.world(), 3, 1, Optional.empty());
@@ -379,6 +579,7 @@ final class StaleReadsTest {
                             .value();
                     service(node, all -> shares(all).heartbeat(ADMIN, heartbeat(member, 0, List.of(QUEUE))));
                     stage.pause(Duration.ofSeconds(2));
+                    shards = router.lookUp(node, CoordinatorTopic.NAME).getPartitionsCount();
                     return node;
                 } catch (StatusRuntimeException e) {
                     throw CallFailure.of(e);
@@ -387,8 +588,39 @@ final class StaleReadsTest {
         }
 
         String accept(int node, Member member, ShareGroupService.Partition partition, long from, long to) {
-            var ranges = List.of(new Acknowledgement(from, to, Acknowledgement.Type.ACCEPT));
+            return acknowledge(
+                    node, member, partition, List.of(new Acknowledgement(from, to, Acknowledgement.Type.ACCEPT)));
+        }
+
+        String acknowledge(
+                int node, Member member, ShareGroupService.Partition partition, List<Acknowledgement> ranges) {
             return outcome(() -> service(node, all -> shares(all).acknowledge(ADMIN, member, partition, ranges)));
+        }
+
+        /** Returns the name of each settlement's error. */
+        List<String> settle(int node, SettleRequest.Builder request) {
+            return client.call(node, QueuesGrpc.getSettleMethod(), request.build(), TIMEOUT).getErrorsList().stream()
+                    .map(error -> error.getName())
+                    .toList();
+        }
+
+        /** The shard of the group, and of the transactional id with its name. */
+        int shard() {
+            return CoordinatorTopic.shardOf(GROUP, shards);
+        }
+
+        List<String> kafkaGroups(int node) {
+            return service(node, all -> all.groupProtocols().groups().listRecentlyLed(ADMIN)).stream()
+                    .map(GroupView::name)
+                    .toList();
+        }
+
+        ListQueuesResponse queues(int node, ListQueuesRequest.Builder request) {
+            return client.call(node, QueuesGrpc.getListMethod(), request.build(), TIMEOUT);
+        }
+
+        <Q, R> R callWithDefaults(int node, MethodDescriptor<Q, R> method) {
+            return client.call(node, method, method.parseRequest(InputStream.nullInputStream()), TIMEOUT);
         }
 
         JobsResponse jobs(int node, JobsRequest.Builder request) {

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.client.GqClient;
+import io.gq.client.group.GroupSummary;
+import io.gq.core.CoordinatorTopic;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.RawKafkaClient;
@@ -23,15 +25,19 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -95,6 +101,43 @@ class KafkaClusterTest {
                     .isEqualTo(2);
             assertThat(cluster.node(2).kafkaAddress())
                     .endsWith(":" + fetched.nodeEndpoints().find(2).port());
+        }
+    }
+
+    @Test
+    void shouldListAGroupWhoseCoordinatorMovesBetweenTheRequestsToTwoBrokers() {
+        new Topics(cluster).create("listed", 1, 3);
+        get(admin.alterConsumerGroupOffsets("moving", Map.of(new TopicPartition("listed", 0), new OffsetAndMetadata(0)))
+                .all());
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            assertThat(client.groups().list()).extracting(GroupSummary::group).containsOnlyOnce("moving");
+            var shards = client.admin().topic(CoordinatorTopic.NAME).partitions();
+            var shard = shards.get(CoordinatorTopic.shardOf("moving", shards.size()));
+            int next = shard.leader() % 3 + 1;
+            await().atMost(PATIENCE).until(() -> !listsGroup(next, "moving"));
+
+            client.admin()
+                    .transferLeader(new io.gq.core.TopicPartition(CoordinatorTopic.NAME, shard.partition()), next);
+
+            assertThat(listsGroup(shard.leader(), "moving")).isTrue();
+            assertThat(client.groups().list()).extracting(GroupSummary::group).containsOnlyOnce("moving");
+            assertThat(get(admin.listGroups().all()))
+                    .extracting(GroupListing::groupId)
+                    .containsOnlyOnce("moving");
+        }
+    }
+
+    private static boolean listsGroup(int node, String group) {
+        try (RawKafkaClient client = new RawKafkaClient(cluster.node(node).kafkaAddress())) {
+            return await()
+                    .atMost(PATIENCE)
+                    .pollDelay(Duration.ZERO)
+                    .until(
+                            () -> client.call(new ListGroupsRequestData(), 5, ListGroupsResponseData.class),
+                            response -> response.errorCode() != Errors.COORDINATOR_LOAD_IN_PROGRESS.code())
+                    .groups()
+                    .stream()
+                    .anyMatch(listed -> listed.groupId().equals(group));
         }
     }
 
@@ -242,6 +285,9 @@ class KafkaClusterTest {
                     .filter(broker -> broker.alive() && !broker.equals(successor))
                     .forEach(BrokerProcess::kill);
             assertThat(orders.listOffset(client, 7, -1).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+            assertThat(client.call(new ListGroupsRequestData(), 5, ListGroupsResponseData.class)
+                            .errorCode())
+                    .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
         }
     }
 
