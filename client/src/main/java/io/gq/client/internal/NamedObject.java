@@ -135,6 +135,7 @@ public record NamedObject(Kind kind, String name, BiFunction<ClientRuntime, Dura
                                 TransactionsGrpc.getListMethod(),
                                 ListTransactionsRequest.newBuilder()
                                         .setIncludeIdle(includeIdle)
+                                        .addShards(CoordinatorTopic.shardOf(id, shards))
                                         .build())
                         .getTransactionsList()
                         .stream()
