@@ -26,6 +26,9 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
 
     private static final String ARCHIVED = "is archived, and cannot be read until it is retrieved";
 
+    /** Smaller requests would spend most of their time waiting for the first byte. */
+    private static final int CHECK_REQUEST_BYTES = 8 << 20;
+
     /** The names of all objects of the topic start with it. */
     public static String prefixOf(TopicId topic) {
         return topic.value() + "/";
@@ -85,30 +88,23 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
         return Optional.ofNullable(unusable(extent.name(), problem).getMessage());
     }
 
-    /** Returns why the object cannot serve its extent, judging by its size and its footer. Takes one request. */
-    public Optional<String> damageAtEnd(Extent extent) {
-        return damage(() -> {
+    /** Returns why the object cannot serve its extent, after downloading it. */
+    public Optional<String> damageAnywhere(Extent extent) {
+        return damageBetween(extent, extent.firstOffset(), extent.endOffset());
+    }
+
+    /** Returns why the object cannot serve a range of offsets. It checks the size, and downloads the footer and the range's chunks. */
+    public Optional<String> damageBetween(Extent extent, long fromOffset, long toOffset) {
+        try {
             byte[] end = get(extent.name(), extent.batchBytes(), extent.footerBytes() + 1);
             if (end.length != extent.footerBytes()) {
                 throw unusable(extent.name(), "does not have its size of " + extent.objectBytes() + " bytes");
             }
-            check(extent.name(), extent.batchBytes(), ByteBuffer.wrap(end), extent.footerCrc());
-        });
-    }
-
-    /** Like {@link #damageAtEnd}, but downloads and checks every byte. */
-    public Optional<String> damageAnywhere(Extent extent) {
-        return damageAtEnd(extent)
-                .or(() -> damage(() -> {
-                    for (Chunk chunk : footer(extent).chunks()) {
-                        var unused = batches(extent, List.of(chunk));
-                    }
-                }));
-    }
-
-    private static Optional<String> damage(Runnable read) {
-        try {
-            read.run();
+            checkChunks(
+                    extent,
+                    decodeFooter(extent, end).from(fromOffset).stream()
+                            .filter(chunk -> chunk.firstOffset() < toOffset)
+                            .toList());
             return Optional.empty();
         } catch (BrokerException e) {
             if (e.code() != ErrorCode.STORAGE_ERROR) {
@@ -118,8 +114,22 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
         }
     }
 
+    private void checkChunks(Extent extent, List<Chunk> chunks) {
+        int first = 0;
+        for (int next = 1; next <= chunks.size(); next++) {
+            if (next == chunks.size()
+                    || chunks.get(next).position() - chunks.get(first).position() >= CHECK_REQUEST_BYTES) {
+                var unused = batches(extent, chunks.subList(first, next));
+                first = next;
+            }
+        }
+    }
+
     public ExtentFooter footer(Extent extent) {
-        byte[] footer = read(extent.name(), extent.batchBytes(), extent.footerBytes());
+        return decodeFooter(extent, read(extent.name(), extent.batchBytes(), extent.footerBytes()));
+    }
+
+    private ExtentFooter decodeFooter(Extent extent, byte[] footer) {
         check(extent.name(), extent.batchBytes(), ByteBuffer.wrap(footer), extent.footerCrc());
         try {
             return ExtentFooter.decode(footer);

@@ -21,7 +21,9 @@ import io.gq.testing.MemoryObjectStore.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +40,7 @@ class LastCopyTest {
         CUT,
         EXTENDED,
         ZEROED,
+        FLIPPED,
         ARCHIVED
     }
 
@@ -56,6 +59,7 @@ class LastCopyTest {
             case CUT -> log.store.put(name, ByteBuffer.wrap(intact, 0, intact.length - 1));
             case EXTENDED -> log.store.put(name, ByteBuffer.wrap(Arrays.copyOf(intact, intact.length + 1)));
             case ZEROED -> log.store.put(name, ByteBuffer.allocate(intact.length));
+            case FLIPPED -> flip(extent, 20);
             case ARCHIVED ->
                 log.store.intercept(new MemoryObjectStore.Interceptor() {
                     @Override
@@ -67,6 +71,12 @@ class LastCopyTest {
                 });
         }
         return intact;
+    }
+
+    private void flip(Extent extent, int position) throws IOException {
+        byte[] content = log.store.get(nameOf(extent)).orElseThrow().clone();
+        content[position] ^= 1;
+        log.store.put(nameOf(extent), ByteBuffer.wrap(content));
     }
 
     private void settle() {
@@ -99,6 +109,45 @@ class LastCopyTest {
         assertEvictedAndIntact();
         log.assertStoreEqualsCatalogue();
         assertThat(log.machine().tierStatus().remoteBytes()).isEqualTo(bytes);
+    }
+
+    @Test
+    void shouldFindAByteThatIsFlippedBetweenTwoEvictionsFromTheSameObject() throws IOException {
+        log.append(5);
+        log.machine().appendTimes().note(10, log.clock.millis(), 0);
+        log.clock.advance(TieredPartition.LOCAL_RETENTION.multipliedBy(2));
+        log.append(35);
+        log.run();
+        Extent extent = log.extents().get(0);
+        assertThat(log.machine().localStartOffset()).isEqualTo(10).isLessThan(extent.endOffset());
+        flip(extent, extent.batchBytes() - 1);
+
+        settle();
+
+        assertEvictedAndIntact();
+        assertThat(log.extents())
+                .as("the replaced part of the object is no longer checked")
+                .allMatch(kept ->
+                        log.machine().tiers().objects().damageAnywhere(kept).isEmpty());
+    }
+
+    @Test
+    void shouldConfirmEachObjectWithOneRequestForItsFooterAndOneForItsRecords() {
+        uploaded(0);
+        List<String> read = new ArrayList<>();
+        log.store.intercept(new MemoryObjectStore.Interceptor() {
+            @Override
+            public void before(Operation operation, String name) {
+                if (operation == Operation.GET) {
+                    read.add(name);
+                }
+            }
+        });
+
+        settle();
+
+        assertThat(log.machine().localStartOffset()).isEqualTo(80);
+        assertThat(read).hasSize(2 * log.extents().size());
     }
 
     @Test
@@ -153,9 +202,7 @@ class LastCopyTest {
     @Test
     void shouldRepairWhatAVerificationFindsInTheMiddleOfAnObject() throws IOException {
         Extent extent = uploaded(0);
-        byte[] flipped = log.store.get(nameOf(extent)).orElseThrow();
-        flipped[20] ^= 1;
-        log.store.put(nameOf(extent), ByteBuffer.wrap(flipped));
+        flip(extent, 20);
 
         assertThat(log.machine().tiers().suspect(extent)).isTrue();
         log.run();
@@ -168,9 +215,7 @@ class LastCopyTest {
     @Test
     void shouldRepairTheMiddleOfAnObjectThatOnlyAnEarlierLeaderSuspected() throws IOException {
         Extent extent = uploaded(0);
-        byte[] flipped = log.store.get(nameOf(extent)).orElseThrow();
-        flipped[20] ^= 1;
-        log.store.put(nameOf(extent), ByteBuffer.wrap(flipped));
+        flip(extent, 20);
         log.machine().tiers().suspect(extent);
         log.restart();
 

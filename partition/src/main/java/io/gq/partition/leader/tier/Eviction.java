@@ -19,23 +19,16 @@ import org.jspecify.annotations.Nullable;
 /** Decides which records leave the brokers' disks, and proposes that, for one term. Its evictions must not overlap. */
 final class Eviction {
 
-    /** Lets other partitions have a turn, and keeps the time between a confirmation and its eviction short. */
+    // These limits let other partitions have a turn, and keep the time between a confirmation and its eviction short.
     private static final int EXTENTS_MAX = 32;
-
-    /** The same for objects that are checked in full. */
     private static final long DOWNLOAD_BYTES_MAX = 32 << 20;
 
     private final LeaderContext leader;
-    private final long term;
     private final TierLeader.Outside outside;
     private final LongConsumer relocate;
 
-    /** The end of the last confirmed extent, so that one that is evicted in parts is downloaded only once. */
-    private volatile long checkedEnd;
-
-    Eviction(LeaderContext leader, long term, TierLeader.Outside outside, LongConsumer relocate) {
+    Eviction(LeaderContext leader, TierLeader.Outside outside, LongConsumer relocate) {
         this.leader = leader;
-        this.term = term;
         this.outside = outside;
         this.relocate = relocate;
     }
@@ -79,7 +72,7 @@ final class Eviction {
         return leader.machine().segments().stream().anyMatch(s -> start < s.endOffset() && s.endOffset() <= offset);
     }
 
-    /** Returns the offset, at most the given one, below which the store has every local record. Fails if it lacks the first. */
+    /** Returns the offset, at most the given one, below which the store has every local record intact. Fails if it lacks the first. */
     private long confirm(long offset) {
         TieredLog log = leader.machine().tiers();
         long start = leader.machine().localStartOffset();
@@ -89,10 +82,8 @@ final class Eviction {
             if (extent.firstOffset() >= offset || downloadedBytes >= DOWNLOAD_BYTES_MAX) {
                 break;
             }
-            // Only the memory of an earlier leader may have had the object as a suspect.
-            boolean inFull = extent.name().term() < term && extent.endOffset() > checkedEnd;
-            downloadedBytes += inFull ? extent.objectBytes() : 0;
-            Optional<String> damage = damage(log, extent, inFull);
+            downloadedBytes += extent.objectBytes();
+            Optional<String> damage = damage(log, extent, start, offset);
             if (damage.isPresent()) {
                 log.suspect(extent);
                 if (confirmed == start) {
@@ -101,7 +92,6 @@ final class Eviction {
                 break;
             }
             confirmed = extent.endOffset();
-            checkedEnd = Math.max(checkedEnd, confirmed);
         }
         try {
             outside.claim().check();
@@ -111,11 +101,11 @@ final class Eviction {
         return Math.min(offset, confirmed);
     }
 
-    /** A suspect may have an intact end. */
-    private static Optional<String> damage(TieredLog log, Extent extent, boolean inFull) {
+    /** A suspect is not downloaded again, because its repair does that. */
+    private static Optional<String> damage(TieredLog log, Extent extent, long fromOffset, long toOffset) {
         if (log.isSuspect(extent)) {
             return Optional.of("The object " + log.objects().locationOf(extent.name()) + " awaits its repair.");
         }
-        return inFull ? log.objects().damageAnywhere(extent) : log.objects().damageAtEnd(extent);
+        return log.objects().damageBetween(extent, fromOffset, toOffset);
     }
 }

@@ -90,7 +90,7 @@ public final class TierLeader {
         this.term = new Sweep.Term(term, machine.highWatermark());
         this.sweptAdoptionMs = outside.claim().adoptedMs();
         this.repair = new Repair(machine, new Uploader(leader, term, outside), outside.uploads());
-        this.eviction = new Eviction(leader, term, outside, relocate);
+        this.eviction = new Eviction(leader, outside, relocate);
         this.collector = new ObjectCollector(leader, outside.deletions());
         this.repairing = new Activity("repair", machine.group(), wake);
         this.uploading = new Activity("upload", machine.group(), wake);
