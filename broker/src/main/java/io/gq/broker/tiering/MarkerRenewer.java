@@ -63,13 +63,15 @@ final class MarkerRenewer {
         } else if (nowNs - dueNs >= 0 || overdue) {
             try {
                 Comparison found = guard.watch();
-                if (found.standing().matches() && !guard.onProbation()) {
+                if (found.standing().matches() && guard.mayRenew()) {
                     boolean renewedLast = found.tiering().renewal().equals(lastProposed);
                     if (renewable && (leadsController || overdue || renewedLast)) {
                         renew(found);
                     }
-                    // A little early, so that the jitter of the calls does not skip one.
-                    dueNs = nowNs + guard.interval().minusMillis(500).toNanos();
+                    if (!guard.mismatched()) { // otherwise the next run ends the alert
+                        // A little early, so that the jitter of the calls does not skip one.
+                        dueNs = nowNs + guard.interval().minusMillis(500).toNanos();
+                    }
                 }
                 failing = false;
             } catch (IOException | RuntimeException e) {

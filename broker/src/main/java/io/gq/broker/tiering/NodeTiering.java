@@ -82,7 +82,7 @@ public final class NodeTiering implements AutoCloseable {
         runtime.metrics()
                 .gauge(
                         "gq_tier_marker_mismatch",
-                        "1 if the object store's marker is missing, or shows that the store or this cluster is an earlier copy",
+                        "1 if the object store's marker is missing or not renewed, or shows that the store or this cluster is an earlier copy",
                         Map.of(),
                         () -> guard.mismatched() ? 1 : 0);
         this.store = new ClusterStore(markers, guard);

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether this broker may change the store, by comparing the store's marker with the controller's log. A recent copy of the disks
- * passes that comparison too, so after its start a broker is on probation. That ends when its cluster renews the marker, or when no other
- * cluster has done so for a few intervals. Thread-safe.
+ * Decides whether this broker may change the store, by comparing the store's marker with the controller's log. A copy of the disks or of the
+ * store passes that comparison until the next renewal, so the broker also needs to have seen a recent one. After its start, it is on probation
+ * until its cluster renews the marker, which it may do itself once no other cluster has done so for a few intervals. Thread-safe.
  */
 final class StoreGuard implements StoreClaim {
 
@@ -29,6 +29,12 @@ final class StoreGuard implements StoreClaim {
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
     private static final int PROBATION_INTERVALS = 3;
     private static final int COMPARISONS_MAX = 3;
+
+    /** How long a renewal permits changes. It does not shrink with the interval, because an election of the controller takes as long. */
+    private static final Duration VALIDITY = INTERVAL_MAX.multipliedBy(3);
+
+    private static final String NOT_RENEWED = "the marker has not been renewed for " + VALIDITY.toSeconds()
+            + " s; check that the controller has a leader, and that the brokers may overwrite objects in the store";
 
     /** How the store's marker relates to the controller's log. */
     enum Standing {
@@ -48,17 +54,29 @@ final class StoreGuard implements StoreClaim {
 
     record Comparison(TieringImage tiering, Standing standing) {}
 
-    /** The latest renewal, and since when this broker has waited for the next one. */
-    private record Observed(MarkerRenewal renewal, int featureLevel, long sinceNs, boolean sinceStart) {}
+    /** The latest renewal or adoption, and since when this broker has waited for the next one. */
+    private record Observed(TieringImage tiering, int featureLevel, long sinceNs, boolean sinceStart) {
+
+        boolean isCurrentIn(ClusterImage image) {
+            TieringImage now = image.tiering();
+            return now.marker().equals(tiering.marker())
+                    && now.renewal().equals(tiering.renewal())
+                    && now.adoptedMs() == tiering.adoptedMs()
+                    && image.featureLevel() == featureLevel;
+        }
+
+        boolean needsRenewals() {
+            return featureLevel >= Feature.MARKER_RENEWAL.level();
+        }
+    }
 
     private final MarkerObjects markers;
     private final Supplier<ClusterImage> latestImage;
     private final LongSupplier nanoClock;
     private final Duration interval;
 
-    private volatile @Nullable TieringImage atStart;
     private volatile @Nullable Observed observed;
-    private volatile boolean proven;
+    private volatile boolean uncontested;
     private volatile boolean mismatched;
     private volatile String problem = "";
 
@@ -89,18 +107,9 @@ final class StoreGuard implements StoreClaim {
 
     /** Receives the images from the first one on that has everything which was logged before this broker started. */
     void onImage(ClusterImage image) {
-        TieringImage first = atStart;
-        TieringImage now = image.tiering();
-        if (first == null) {
-            atStart = now;
-        } else if (!now.marker().equals(first.marker())
-                || !now.renewal().equals(first.renewal())
-                || now.adoptedMs() != first.adoptedMs()) {
-            proven = true;
-        }
         Observed last = observed;
-        if (last == null || !last.renewal().equals(now.renewal()) || last.featureLevel() != image.featureLevel()) {
-            observed = new Observed(now.renewal(), image.featureLevel(), nanoClock.getAsLong(), last == null);
+        if (last == null || !last.isCurrentIn(image)) {
+            observed = new Observed(image.tiering(), image.featureLevel(), nanoClock.getAsLong(), last == null);
         }
     }
 
@@ -124,7 +133,18 @@ final class StoreGuard implements StoreClaim {
     }
 
     boolean onProbation() {
-        return atStart == null || (!proven && markers.images().get().featureLevel() >= Feature.MARKER_RENEWAL.level());
+        Observed last = observed;
+        return last == null || (last.sinceStart() && last.needsRenewals());
+    }
+
+    boolean mayRenew() {
+        return uncontested || !onProbation();
+    }
+
+    /** Whether the latest renewal no longer permits changes. */
+    private boolean expired() {
+        Observed last = observed;
+        return last != null && last.needsRenewals() && nanoClock.getAsLong() - last.sinceNs() >= VALIDITY.toNanos();
     }
 
     /** Why the latest {@link #watch} found that this broker cannot change the store; empty if it found nothing. */
@@ -132,7 +152,7 @@ final class StoreGuard implements StoreClaim {
         return problem;
     }
 
-    /** Whether that problem is a marker that does not match, as opposed to a failure of the store. */
+    /** Whether that problem is a marker that does not match or is not renewed, as opposed to a failure of the store. */
     boolean mismatched() {
         return mismatched;
     }
@@ -149,22 +169,35 @@ final class StoreGuard implements StoreClaim {
             problem = "The marker cannot be checked: " + e.getMessage();
             throw e;
         }
-        if (found.standing().matches()) {
-            matchingSinceNs = sinceNs == null ? startNs : sinceNs;
-            if (startNs - matchingSinceNs
-                    >= PROBATION_INTERVALS * longestInterval().toNanos()) {
-                proven = true;
-            }
-            clear();
+        if (!found.standing().matches()) {
+            suspend(describe(found));
+            return found;
+        }
+        matchingSinceNs = sinceNs == null ? startNs : sinceNs;
+        long matchingNs = startNs - matchingSinceNs;
+        Duration probation = longestInterval().multipliedBy(PROBATION_INTERVALS);
+        if (matchingNs >= probation.toNanos()) {
+            uncontested = true;
+        }
+        // A renewal that follows a probation or an outage of the store is not late.
+        if (matchingNs
+                        >= VALIDITY.plus(onProbation() ? probation : Duration.ZERO)
+                                .toNanos()
+                && expired()) {
+            suspend(NOT_RENEWED);
         } else {
-            String cause = "Nothing is uploaded, evicted or deleted, because " + describe(found) + ".";
-            if (!cause.equals(problem)) {
-                LOG.warn("tiering is suspended cause=\"{}\"", cause);
-            }
-            problem = cause;
-            mismatched = true;
+            clear();
         }
         return found;
+    }
+
+    private void suspend(String reason) {
+        String cause = "Nothing is uploaded, evicted or deleted, because " + reason + ".";
+        if (!cause.equals(problem)) {
+            LOG.warn("tiering is suspended cause=\"{}\"", cause);
+        }
+        problem = cause;
+        mismatched = true;
     }
 
     /** Also for a cluster that no longer has a marker. */
@@ -186,6 +219,9 @@ final class StoreGuard implements StoreClaim {
         if (waits) {
             throw new IOException("broker " + markers.node()
                     + " has just started, and waits to see whether another copy of the cluster uses the store");
+        }
+        if (expired()) {
+            throw new IOException(NOT_RENEWED);
         }
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -84,7 +85,7 @@ final class StoreKeeper {
             candidate = candidate == null ? MarkerObjects.PREFIX + env.ids().get() : candidate;
             try {
                 if (image.featureLevel() >= Feature.MARKER_RENEWAL.level()) {
-                    checkUnused(tiering);
+                    checkUnused(tiering, candidate);
                 }
                 store.markers().put(candidate);
             } catch (IOException e) {
@@ -97,14 +98,23 @@ final class StoreKeeper {
         }
     }
 
-    /** No broker uploads without a marker, so an object shows that these disks were copied before their cluster had one. */
-    private void checkUnused(TieringImage tiering) throws IOException {
+    /**
+     * No broker uploads without a marker, so an object shows that these disks were copied before their cluster had one. That includes the
+     * objects of other topics, which this cluster may tier and delete later, unless they are the remains of a marker that is gone.
+     */
+    private void checkUnused(TieringImage tiering, String own) throws IOException {
         MarkerObjects markers = store.markers();
-        for (TopicId topic : tiering.topics()) {
-            String prefix = PartitionObjects.prefixOf(topic);
+        boolean marked = markers.list(MarkerObjects.PREFIX).stream()
+                .anyMatch(entry -> !entry.name().equals(markers.root() + own));
+        List<String> prefixes = marked
+                ? List.of("")
+                : tiering.topics().stream().map(PartitionObjects::prefixOf).toList();
+        for (String prefix : prefixes) {
             markers.store().list(markers.root() + prefix, entry -> {
-                throw new IOException("another copy of this cluster has uploaded to " + markers.locationOf(prefix)
-                        + "; stop this cluster, or run gq-admin adopt-store if it is meant to replace the other");
+                if (!entry.name().startsWith(markers.root() + MarkerObjects.PREFIX)) {
+                    throw new IOException("another copy of this cluster has uploaded to " + markers.locationOf(prefix)
+                            + "; stop this cluster, or run gq-admin adopt-store if it is meant to replace the other");
+                }
             });
         }
     }

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,7 @@ class MarkerRenewalTest {
     private final class Cluster {
         ClusterImage image;
         boolean leadsController = true;
+        boolean hasQuorum = true;
         List<Cluster> brokers = new ArrayList<>(List.of(this));
         final StoreGuard guard;
         final ClusterStore store;
@@ -99,6 +101,10 @@ class MarkerRenewalTest {
         }
 
         void commit(ChangeTiering change) {
+            if (!hasQuorum) {
+                throw new CompletionException(
+                        new BrokerException(ErrorCode.NO_QUORUM, "The controller has no leader."));
+            }
             Decision decision = TieringControl.decide(image, change, 7);
             assertThat(decision.error()).isNull();
             for (Cluster broker : brokers) {
@@ -166,12 +172,12 @@ class MarkerRenewalTest {
         }
     }
 
-    private void failWrites(boolean failing) {
+    private void failMarkerWrites(boolean failing) {
         bucket.intercept(new MemoryObjectStore.Interceptor() {
             @Override
             public void before(Operation operation, String name) throws IOException {
-                if (failing && operation == Operation.PUT) {
-                    throw new IOException("the store is down");
+                if (failing && operation == Operation.PUT && name.contains(MarkerObjects.PREFIX)) {
+                    throw new IOException("access is denied");
                 }
             }
         });
@@ -198,6 +204,7 @@ class MarkerRenewalTest {
 
         assertChangesNothing(copy, "its disks are an earlier copy");
         assertThat(copy.store.get(OBJECT)).as("it still reads").isPresent();
+        run(1, original);
         original.upload();
     }
 
@@ -251,17 +258,93 @@ class MarkerRenewalTest {
     @Test
     void shouldResumeAfterACrashBetweenTheEntryAndTheWrite() throws IOException {
         run(5, original);
-        failWrites(true);
+        failMarkerWrites(true);
         run(100, original);
         assertThat(original.image.tiering().renewal().getGeneration()).isEqualTo(2);
-        failWrites(false);
-        original.upload();
+        failMarkerWrites(false);
 
         Cluster restarted = original.copy();
         run(32, restarted);
 
         restarted.upload();
         assertThat(restarted.guard.compare().standing()).isEqualTo(StoreGuard.Standing.CURRENT);
+    }
+
+    @Test
+    void shouldStopBothTheOriginalAndACopyWhileARenewalCannotBeWritten() throws IOException {
+        run(5, original);
+        failMarkerWrites(true);
+        run(20, original);
+        original.upload();
+        Cluster copy = original.copy();
+
+        for (int second = 0; second < 100; second++) {
+            run(1, copy);
+            assertThatThrownBy(() -> copy.store.delete(OBJECT)).isInstanceOf(IOException.class);
+        }
+        assertThat(copy.guard.mismatched()).isTrue();
+        assertChangesNothing(original, "has not been renewed");
+
+        failMarkerWrites(false);
+        run(2, original);
+        original.upload();
+        assertThat(original.guard.mismatched()).isFalse();
+        assertChangesNothing(copy, "its disks are an earlier copy");
+    }
+
+    @Test
+    void shouldChangeNothingWhileTheControllerLogsNoRenewal() throws IOException {
+        run(5, original);
+        original.hasQuorum = false;
+        run(20, original);
+        original.upload();
+
+        assertChangesNothing(original, "has not been renewed");
+
+        original.hasQuorum = true;
+        run(2, original);
+        original.upload();
+        assertThat(original.guard.mismatched()).isFalse();
+    }
+
+    @Test
+    void shouldRaiseNoAlertAfterARestartOrAnOutageOfTheStore() throws IOException {
+        run(5, original);
+        Cluster restarted = original.copy();
+        for (int second = 0; second < 200; second++) {
+            boolean down = second >= 70 && second < 150;
+            bucket.intercept(new MemoryObjectStore.Interceptor() {
+                @Override
+                public void before(Operation operation, String name) throws IOException {
+                    if (down) {
+                        throw new IOException("the store is down");
+                    }
+                }
+            });
+            run(1, restarted);
+            assertThat(restarted.guard.mismatched()).isFalse();
+        }
+        restarted.upload();
+    }
+
+    @Test
+    void shouldNotLetACopyThatPredatesTheMarkerMarkTheStoreForAnotherTopic() throws IOException {
+        run(1, original);
+        original.upload();
+        Map<String, ByteBuffer> before = contents();
+        Cluster copy = new Cluster(
+                ClusterImage.EMPTY
+                        .change(0)
+                        .clusterId("cluster")
+                        .featureLevel(Feature.LEVEL_KNOWN)
+                        .topic(StoreKeeperTest.topic(new TopicId(new UUID(2, 2))))
+                        .build(),
+                DELAY);
+
+        run(100, copy);
+
+        assertThatThrownBy(() -> copy.store.delete(OBJECT)).hasMessageContaining("has not marked the store");
+        assertThat(contents()).isEqualTo(before);
     }
 
     @Test
