@@ -77,6 +77,11 @@ final class AuthorizedWorkStream implements WorkStream.Receiver {
     }
 
     @Override
+    public void unreadable(BrokerException cause) {
+        receiver.unreadable(cause);
+    }
+
+    @Override
     public void ended(@Nullable BrokerException cause) {
         ended = true;
         watch.cancel();

@@ -10,6 +10,7 @@ import io.gq.core.service.QueueService.Lease;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.leader.queue.Credit;
 import io.gq.partition.leader.queue.QueueLeader;
+import io.gq.partition.tier.RemoteReadException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -146,6 +147,11 @@ final class LeaseCall {
             BrokerException cause = failure == null ? null : ErrorMapping.toBrokerException(failure);
             if (cause != null && cause.code() == ErrorCode.STORAGE_ERROR) {
                 unreadable.put(partition.leader(), cause);
+            } else if (cause instanceof RemoteReadException) {
+                // Callers take NOT_READY for a failover, which ends by itself. A lost store does not.
+                unreadable.put(
+                        partition.leader(),
+                        new BrokerException(ErrorCode.STORAGE_ERROR, String.valueOf(cause.getMessage()), cause));
             } else {
                 unreadable.remove(partition.leader());
             }

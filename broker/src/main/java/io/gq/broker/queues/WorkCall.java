@@ -157,6 +157,13 @@ final class WorkCall implements StreamObserver<WorkRequest>, WorkStream.Receiver
         read();
     }
 
+    @Override
+    public void unreadable(BrokerException cause) {
+        out.onNext(WorkResponse.newBuilder()
+                .setReadError(ErrorMapping.toProto(cause))
+                .build());
+    }
+
     /** gRPC does not report the write of a message, but a ready stream has only a few kilobytes left to write. */
     private void releaseIfWritten() {
         if (out.isReady()) {

@@ -12,6 +12,7 @@ import io.gq.core.service.WorkStream;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.leader.queue.Credit;
 import io.gq.partition.leader.queue.QueueLeader;
+import io.gq.partition.tier.RemoteReadException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +61,7 @@ final class WorkerStream implements WorkStream {
     private record Granted(QueueLeader leader, Delivery delivery) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(WorkerStream.class);
+    private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final LeaseRequest request;
     private final long creditNs;
@@ -70,6 +73,7 @@ final class WorkerStream implements WorkStream {
     private final Queue<Granted> granted = new ConcurrentLinkedQueue<>();
     private final AtomicInteger steps = new AtomicInteger();
     private final AtomicBoolean woken = new AtomicBoolean();
+    private final AtomicReference<@Nullable RemoteReadException> unreadable = new AtomicReference<>();
 
     // Guarded by this.
     private long limit;
@@ -91,6 +95,7 @@ final class WorkerStream implements WorkStream {
     private Iterator<Candidate> round = Collections.emptyIterator();
     private @Nullable Runnable stopWaiting;
     private @Nullable Runnable unwatch;
+    private long nextReportNs;
     private boolean ended;
 
     /** @param creditMax how long credit lasts unless it is set again, so that an unresponsive worker stops receiving records */
@@ -109,6 +114,7 @@ final class WorkerStream implements WorkStream {
         this.nanoTime = nanoTime;
         this.metrics = metrics;
         this.outbox = new WorkerOutbox(scheduler, this::advance);
+        this.nextReportNs = nanoTime.getAsLong();
     }
 
     @Override
@@ -193,6 +199,7 @@ final class WorkerStream implements WorkStream {
             return;
         }
         outbox.send(receiver, null, last);
+        reportUnreadable();
         if (available() > 0) {
             lease();
         } else {
@@ -200,6 +207,15 @@ final class WorkerStream implements WorkStream {
         }
         if (last && outbox.isDrained()) {
             end(cause());
+        }
+    }
+
+    /** Every tick of the queue repeats the failed lease. */
+    private void reportUnreadable() {
+        RemoteReadException failure = unreadable.getAndSet(null);
+        if (failure != null && nanoTime.getAsLong() - nextReportNs >= 0) {
+            nextReportNs = nanoTime.getAsLong() + REPORT_INTERVAL_NS;
+            receiver.unreadable(failure);
         }
     }
 
@@ -241,6 +257,9 @@ final class WorkerStream implements WorkStream {
             Link link = links.get(round.next().leader());
             requested = link;
             CompletableFuture<?> unused = link.leader.lease(link).whenComplete((leased, failure) -> {
+                if (failure != null && ErrorMapping.toBrokerException(failure) instanceof RemoteReadException read) {
+                    unreadable.set(read);
+                }
                 requested = null;
                 advance();
             });

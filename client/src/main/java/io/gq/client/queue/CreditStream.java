@@ -38,6 +38,9 @@ final class CreditStream {
         /** @param leasedAt the leases began no earlier */
         void delivered(CreditStream stream, LeaseResponse lease, long leasedAt);
 
+        /** A partition cannot read its next records from the object store. The stream continues. */
+        void unreadable(GqException cause);
+
         /** The credit lapses unless it is granted again now. */
         void lapsing(CreditStream stream);
 
@@ -247,6 +250,9 @@ final class CreditStream {
         if (response.hasLease()) {
             listener.delivered(
                     this, response.getLease(), startedAt + TimeUnit.MILLISECONDS.toNanos(response.getLeasedAtMs()));
+        }
+        if (response.hasReadError()) {
+            listener.unreadable(Errors.fromWire(response.getReadError()));
         }
         for (WorkSettled settled : response.getSettledList()) {
             Unconfirmed request;

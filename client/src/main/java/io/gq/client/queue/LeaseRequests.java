@@ -41,6 +41,9 @@ final class LeaseRequests implements CreditStream.Listener {
         /** Reports that another request may be sent. The list is empty if nothing was leased. */
         void received(List<QueueRecord> records);
 
+        /** As {@link CreditStream.Listener#unreadable}. */
+        void unreadable(GqException cause);
+
         void failed(GqException permanent);
     }
 
@@ -117,6 +120,11 @@ final class LeaseRequests implements CreditStream.Listener {
         succeeded(stream.node, records);
         listener.received(records);
         stream.review();
+    }
+
+    @Override
+    public void unreadable(GqException cause) {
+        listener.unreadable(cause);
     }
 
     @Override

@@ -44,6 +44,7 @@ final class Leases implements LeaseRequests.Listener {
     private final LeaseRequests requests;
     private final PrefetchSize prefetch;
     private final StartCheck startCheck = new StartCheck();
+    private final ReadErrors readErrors;
     private final int concurrency;
 
     private final PrefetchBuffer ready = new PrefetchBuffer();
@@ -95,6 +96,7 @@ final class Leases implements LeaseRequests.Listener {
         this.settlements = new Settlements(source, calls);
         this.prefetch = new PrefetchSize(prefetch, source.jobs(), source.now());
         this.concurrency = concurrency;
+        this.readErrors = new ReadErrors(source.queue());
         this.requests = new LeaseRequests(source, calls, settlements, this);
         tick();
     }
@@ -178,6 +180,7 @@ final class Leases implements LeaseRequests.Listener {
                     return records;
                 }
                 checkFailure();
+                readErrors.throwPending();
                 replenish();
                 if (deadline - now <= 0) {
                     if (returnedSincePoll && waitNs < TICK_NS) {
@@ -309,6 +312,9 @@ final class Leases implements LeaseRequests.Listener {
 
     @Override
     public synchronized void received(List<QueueRecord> records) {
+        if (!records.isEmpty()) {
+            readErrors.clearPending();
+        }
         for (QueueRecord record : records) {
             if (stopped || (busy && capacity() == 0)) {
                 release(record);
@@ -323,6 +329,12 @@ final class Leases implements LeaseRequests.Listener {
         }
         notifyAll();
         replenish();
+    }
+
+    @Override
+    public synchronized void unreadable(GqException cause) {
+        readErrors.report(cause, source.now());
+        notifyAll();
     }
 
     @Override

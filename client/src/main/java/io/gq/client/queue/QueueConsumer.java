@@ -47,7 +47,9 @@ public final class QueueConsumer implements AutoCloseable {
      * Returns the available records, waiting up to the timeout for the first. Their leases are not renewed
      * automatically: settle each record in time or call {@link #extend}.
      *
-     * @throws GqException UNKNOWN_QUEUE if the queue was deleted
+     * @throws GqException UNKNOWN_QUEUE if the queue was deleted. STORAGE_ERROR, about once a second, if there is
+     *     nothing to return because an object of a tiered topic is missing or corrupt; later polls continue with its
+     *     records once it is restored
      */
     public List<QueueRecord> poll(Duration timeout, int recordsMax) {
         try {
@@ -108,7 +110,8 @@ public final class QueueConsumer implements AutoCloseable {
      * Unless the handler settles a record itself, returning acknowledges it and throwing fails the attempt.
      *
      * <p>Returns once the running handlers have finished after {@link #stop}, {@link #drain}, {@link #close} or an
-     * interrupt of the calling thread.
+     * interrupt of the calling thread. While evicted records of a tiered topic cannot be read, it logs the cause and
+     * waits for them.
      *
      * @throws GqException UNKNOWN_QUEUE if the queue was deleted
      */

@@ -39,7 +39,7 @@ public interface WorkStream {
     /** @param failures for each settlement null on success, or its failure */
     record Settled(long id, List<@Nullable BrokerException> failures) {}
 
-    /** The worker's end of the stream. Methods must not block; {@link #send} and {@link #ended} are called one at a time. */
+    /** The worker's end of the stream. Methods must not block; all but {@link #isReady} are called one at a time. */
     interface Receiver {
 
         /** Whether the worker reads fast enough for more records to be leased. */
@@ -47,6 +47,9 @@ public interface WorkStream {
 
         /** The first message is empty and confirms the stream. A partition's deliveries are sent in the order of their tokens. */
         void send(@Nullable Delivery delivery, List<Settled> settled);
+
+        /** Reports that a partition cannot read its next records from the object store. The stream continues. */
+        default void unreadable(BrokerException cause) {}
 
         /** Called once, last; without a cause if the worker finished the stream. */
         void ended(@Nullable BrokerException cause);

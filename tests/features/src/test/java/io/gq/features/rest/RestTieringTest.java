@@ -104,6 +104,10 @@ class RestTieringTest {
         Files.move(store, store.resolveSibling("lost"));
         Files.createDirectory(store);
 
+        Api.eventually(() -> assertThat(api.post(503, "/queues/replay/leases", "{'worker':'w','wait_ms':200}")
+                        .get("detail")
+                        .asText())
+                .contains("does not find the cluster's marker"));
         assertThat(api.get("/queues/jobs/jobs/cancelled").get("state").asText()).isEqualTo("scheduled");
         assertThat(api.get("/queues/jobs/jobs?state=scheduled").get("items")).hasSize(2);
         api.post(204, "/queues/jobs/jobs/cancelled/cancel", "");
