@@ -1,14 +1,17 @@
 package io.gq.cli.group;
 
 import io.gq.client.GqClient;
+import io.gq.client.GqException;
 import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.consumer.Consumer;
+import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -16,7 +19,7 @@ import java.util.Set;
  * How far a group is behind.
  *
  * @param records not read yet, or passed by retention
- * @param age of the first record that was not read yet; zero if there is none
+ * @param age of the first record that was not read yet; zero if there is none, or it is evicted and cannot be read
  */
 record GroupLag(long end, long records, Duration age) {
 
@@ -45,7 +48,7 @@ record GroupLag(long end, long records, Duration age) {
             while (!behind.isEmpty() && System.nanoTime() - deadline < 0) {
                 consumer.assign(behind);
                 behind.forEach(tp -> consumer.seek(tp, offsets.get(tp)));
-                for (ConsumedRecord first : consumer.poll(LOOK)) {
+                for (ConsumedRecord first : firstRecords(consumer)) {
                     GroupLag lag = lags.get(first.topicPartition());
                     lags.put(
                             first.topicPartition(),
@@ -58,5 +61,17 @@ record GroupLag(long end, long records, Duration age) {
             }
         }
         return lags;
+    }
+
+    /** An operator needs the offsets of a group that is stuck at a missing object. */
+    private static List<ConsumedRecord> firstRecords(Consumer consumer) {
+        try {
+            return consumer.poll(LOOK);
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.STORAGE_ERROR) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 }

@@ -88,7 +88,8 @@ public final class Consumer implements AutoCloseable {
      * it.
      *
      * <p>Blocks until {@link #drain(Duration)} or {@link #close} is called or the thread is interrupted, and the
-     * running handlers have returned.
+     * running handlers have returned. While evicted records of a tiered topic cannot be read, it logs the cause and
+     * waits for them.
      *
      * @throws GqException if the consumer can no longer be a member of the group
      */
@@ -232,7 +233,8 @@ public final class Consumer implements AutoCloseable {
      * The list is empty if none arrived.
      *
      * @throws GqException if a partition cannot be read any further; thrown after all earlier records have been
-     *     returned, and on every poll until a seek
+     *     returned, and on every poll until a seek. If an object of a tiered topic is missing or corrupt, STORAGE_ERROR
+     *     takes the place of an empty list, and later polls continue with its records once it is restored
      */
     public List<ConsumedRecord> poll(Duration timeout) {
         return poll(timeout, config.pollRecordsMax());

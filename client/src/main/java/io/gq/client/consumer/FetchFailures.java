@@ -49,11 +49,10 @@ final class FetchFailures {
             partition.continuity.endProbe();
         } else if (reason.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
             outOfRange(partition, node, reason, answer.getLogStartOffset());
-        } else if (reason.code() == ErrorCode.STORAGE_ERROR
-                && isEvicted(partition.fetchOffset, answer)
-                && ++partition.corruptions >= CORRUPTIONS_MAX) {
-            fail(partition, reason); // the object is missing or corrupt, and all replicas share it
-        } else if (reason.code() == ErrorCode.NOT_READY && isEvicted(partition.fetchOffset, answer)) {
+        } else if (isStoreFailure(partition.fetchOffset, reason, answer)) {
+            if (reason.code() == ErrorCode.STORAGE_ERROR && ++partition.corruptions >= CORRUPTIONS_MAX) {
+                partition.unreadable = reason; // the object is missing or corrupt, and all replicas share it
+            }
             storeWaits.waits(partition, reason, now());
             trouble(partition, reason);
         } else if (reason.retriable()
@@ -117,13 +116,13 @@ final class FetchFailures {
     private static boolean isUnprovable(long offset, GqException reason, FetchedPartition answer) {
         return reason.code() == ErrorCode.OFFSET_OUT_OF_RANGE
                 ? offset < answer.getLogStartOffset()
-                : isEvicted(offset, answer)
-                        && (reason.code() == ErrorCode.STORAGE_ERROR || reason.code() == ErrorCode.NOT_READY);
+                : isStoreFailure(offset, reason, answer);
     }
 
     /** With STORAGE_ERROR or NOT_READY, a response has the partition's offsets only if it was the object store that failed. */
-    private static boolean isEvicted(long offset, FetchedPartition answer) {
-        return offset < answer.getHighWatermark();
+    private static boolean isStoreFailure(long offset, GqException reason, FetchedPartition answer) {
+        return (reason.code() == ErrorCode.STORAGE_ERROR || reason.code() == ErrorCode.NOT_READY)
+                && offset < answer.getHighWatermark();
     }
 
     private static GqException lostRecords(PartitionFetch partition) {

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Fetcher {
 
+    /** How long the other partitions may take before an unreadable one is reported. It also paces a caller that polls again. */
+    private static final long UNREADABLE_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final ClientRuntime runtime;
     private final ConsumerConfig config;
     private final Isolation isolation;
@@ -145,7 +148,7 @@ final class Fetcher {
      * @throws GqException where a partition cannot be read on
      */
     synchronized @Nullable Chunk take(long waitNanos) throws InterruptedException {
-        long deadline = now() + waitNanos;
+        long startNanos = now();
         pump();
         while (true) {
             for (Iterator<Chunk> chunks = ready.iterator(); chunks.hasNext(); ) {
@@ -170,13 +173,31 @@ final class Fetcher {
                     throw failure;
                 }
             }
-            long left = deadline - now();
-            if (left <= 0 || interrupted || closed) {
+            if (interrupted || closed) {
                 interrupted = false;
                 return null;
             }
-            TimeUnit.NANOSECONDS.timedWait(this, left);
+            GqException unreadable = unreadable();
+            long left =
+                    (unreadable == null ? waitNanos : Math.min(waitNanos, UNREADABLE_WAIT_NS)) - (now() - startNanos);
+            if (left > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            } else if (unreadable == null) {
+                return null;
+            } else {
+                throw unreadable;
+            }
         }
+    }
+
+    @GuardedBy("this")
+    private @Nullable GqException unreadable() {
+        for (PartitionFetch partition : partitions.values()) {
+            if (partition.unreadable != null && !partition.paused) {
+                return partition.unreadable;
+            }
+        }
+        return null;
     }
 
     synchronized boolean stale(Chunk chunk) {

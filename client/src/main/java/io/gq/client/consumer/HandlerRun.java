@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.gq.client.internal.Backoff;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.LoopThread;
+import io.gq.client.internal.PatientPoll;
 import io.gq.core.TopicPartition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -99,7 +100,7 @@ final class HandlerRun implements Progress {
     void run(Consumer consumer) {
         try {
             while (!draining() && !consumer.closed() && !Thread.currentThread().isInterrupted()) {
-                dispatch(consumer.poll(POLL));
+                dispatch(PatientPoll.of(() -> consumer.poll(POLL)));
             }
             awaitHandlers();
             if (!consumer.closed() && !Thread.currentThread().isInterrupted()) {

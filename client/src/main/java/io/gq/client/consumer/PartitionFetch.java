@@ -56,6 +56,10 @@ final class PartitionFetch {
     @Nullable
     GqException failure;
 
+    /** Why the object with the next records cannot be read. The fetch is retried, because the object may be restored. */
+    @Nullable
+    GqException unreadable;
+
     /** When it was last told where to read. */
     long soughtNanos;
 
@@ -82,6 +86,7 @@ final class PartitionFetch {
         fetchOffset = offset;
         seekTo = at;
         failure = null;
+        unreadable = null;
         corruptions = 0;
         awaitedOffset = -1;
         continuity = new LogContinuity();
@@ -115,6 +120,10 @@ final class PartitionFetch {
         boolean moved = next > fetchOffset;
         if (!moved && answer.getBatches().isEmpty()) {
             return null;
+        }
+        if (unreadable != null) {
+            unreadable = null;
+            corruptions = 0;
         }
         Chunk chunk = new Chunk(this, seeks, answer.getBatches().asReadOnlyByteBuffer(), next);
         bufferedBytes += chunk.bytes;

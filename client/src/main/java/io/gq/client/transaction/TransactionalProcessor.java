@@ -3,6 +3,7 @@ package io.gq.client.transaction;
 import io.gq.client.GqException;
 import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.consumer.Consumer;
+import io.gq.client.internal.PatientPoll;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.TransactionalProducer;
 import io.gq.core.ErrorCode;
@@ -50,15 +51,15 @@ public final class TransactionalProcessor {
     }
 
     /**
-     * Processes records until {@link #stop} is called or the thread is interrupted. Outages, rebalances and aborts
-     * are retried without a time limit.
+     * Processes records until {@link #stop} is called or the thread is interrupted. Outages, rebalances, aborts and
+     * missing objects of a tiered topic are retried without a time limit.
      *
      * @throws GqException PRODUCER_FENCED, or another failure that a retry would repeat, such as a missing permission
      * @throws RuntimeException whatever the function throws; the records of that poll remain unprocessed
      */
     public void run() {
         while (running()) {
-            process(POLL);
+            process(PatientPoll.of(() -> consumer.poll(POLL)));
         }
     }
 
@@ -69,12 +70,15 @@ public final class TransactionalProcessor {
     }
 
     /**
-     * Polls once and processes the records in one transaction. Fails like {@link #run}.
+     * Polls once and processes the records in one transaction. Fails like {@link #run} or {@link Consumer#poll}.
      *
      * @return the number of input records that were committed; 0 if none arrived or the transaction has to be retried
      */
     public int process(Duration pollTimeout) {
-        List<ConsumedRecord> input = consumer.poll(pollTimeout);
+        return process(consumer.poll(pollTimeout));
+    }
+
+    private int process(List<ConsumedRecord> input) {
         // Positions also advance without records, past transaction markers and aborted records.
         Map<TopicPartition, Long> positions = consumer.positions();
         if (input.isEmpty() && committed.entrySet().containsAll(positions.entrySet())) {
