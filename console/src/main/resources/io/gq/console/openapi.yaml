@@ -1856,7 +1856,7 @@ paths:
     post:
       operationId: adoptStore
       tags: [Cluster]
-      summary: Make the object store the cluster's current one, which deletes the objects that the cluster does not know
+      summary: Make the object store the cluster's current one, after which each partition deletes the unknown objects of its earlier Raft terms
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/StoreAdoption"}}}
       responses:

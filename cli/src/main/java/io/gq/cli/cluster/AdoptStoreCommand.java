@@ -23,8 +23,10 @@ import picocli.CommandLine.Mixin;
             "Brokers upload, evict and delete nothing if the marker in the object store shows that their disks or the"
                     + " store are an earlier copy, or if it is missing. This command makes the store the cluster's"
                     + " current one as it is.",
-            "The cluster then deletes the objects that it does not know, and uploads missing ones again if their"
-                    + " records are still on the disks. The command fails while another copy of the cluster uses the store."
+            "The cluster then uploads missing objects again if their records are still on the disks. Each partition deletes"
+                    + " the objects that it does not know if they are from a Raft term before its current one. The others"
+                    + " stay until its term has passed theirs.",
+            "The command fails while another copy of the cluster uses the store."
         })
 @CommandHelp(subject = Subject.CLUSTER, examples = "gq-admin adopt-store --dry-run")
 public final class AdoptStoreCommand extends AdminCommand {
@@ -43,7 +45,7 @@ public final class AdoptStoreCommand extends AdminCommand {
     protected int run(Admin admin) {
         TieringStore store = admin.planStoreAdoption();
         String effect = "The store " + store.location() + " " + describe(store.state())
-                + " Adopting it deletes the objects that this cluster does not know.";
+                + " After the adoption, each partition deletes the unknown objects of its earlier Raft terms.";
         if (!dryRun.requested()) {
             confirmation.require(terminal, effect);
             admin.adoptStore(store);

@@ -334,8 +334,8 @@ public final class Admin implements AutoCloseable {
     }
 
     /**
-     * Makes the object store the cluster's current one, after a deliberate return to copied disks or to a copy of the store. The
-     * partitions then delete the objects that they do not know. The call is idempotent.
+     * Makes the object store the cluster's current one, after a deliberate return to copied disks or to a copy of the store. Each
+     * partition then deletes the unknown objects of its earlier Raft terms. The call is idempotent.
      *
      * @param approved from {@link #planStoreAdoption}
      * @return the store as it was before the adoption

@@ -76,7 +76,7 @@ export const adoptStore = () =>
       notice(
         'warn',
         `${plan.location} ${STORE_STATES[plan.state]}`,
-        paragraph('Objects that this cluster does not know are deleted.'),
+        paragraph('Each partition then deletes the unknown objects of its earlier Raft terms.'),
       ),
     run: async (_, plan) => `Adopted ${(await api('post', '/adopt-store', {}, { approved: plan })).location}.`,
   });
