@@ -54,13 +54,41 @@ final class TieredCluster implements AutoCloseable {
 
     /** @param builder has a {@code tiering.location} */
     TieredCluster(Path store, ClusterFixture.Builder builder) {
+        this(store, small(builder).start());
+    }
+
+    private TieredCluster(Path store, ClusterFixture brokers) {
         this.store = store;
-        this.brokers = builder.set("tiering.extent_bytes", "128KB")
-                .set("tiering.deletion_delay", "0s")
-                .start();
+        this.brokers = brokers;
         this.topics = new Topics(brokers);
         this.admin = new AdminTool(brokers);
         this.client = brokers.connect();
+    }
+
+    private static ClusterFixture.Builder small(ClusterFixture.Builder builder) {
+        return builder.set("tiering.extent_bytes", "128KB").set("tiering.deletion_delay", "0s");
+    }
+
+    /** Each broker reaches the store through its own {@linkplain #mount link}. */
+    static TieredCluster mounted(ClusterFixture.Builder builder, Path store) throws IOException {
+        Files.createDirectories(store);
+        ClusterFixture brokers = small(builder).build();
+        try {
+            for (BrokerProcess broker : brokers.brokers()) {
+                broker.set(
+                        "tiering.location",
+                        Files.createSymbolicLink(mount(store, broker), store).toString());
+            }
+            brokers.startAll();
+            return new TieredCluster(store, brokers);
+        } catch (IOException | RuntimeException | Error e) {
+            brokers.close();
+            throw e;
+        }
+    }
+
+    static Path mount(Path store, BrokerProcess broker) {
+        return store.resolveSibling("mount-" + broker.node());
     }
 
     static String value(long offset) {

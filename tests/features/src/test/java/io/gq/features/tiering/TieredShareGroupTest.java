@@ -5,15 +5,21 @@ import static io.gq.features.tiering.TieredCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.controller.image.Wire;
 import io.gq.features.tiering.MixedHistory.Row;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.RawKafkaClient;
+import io.gq.proto.v1.TopicInfo;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -21,7 +27,11 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,6 +101,47 @@ class TieredShareGroupTest {
         }
 
         assertThat(accepted).containsExactlyInAnyOrderElementsOf(committed);
+    }
+
+    @Test
+    void shouldFailAFetchAtAMissingObjectAndDeliverItsRecordsOnceItIsBack() throws Exception {
+        TopicInfo topic = cluster.topics.create("holed", 1, 1, EAGER);
+        cluster.produce("holed", 0, 500);
+        cluster.awaitEvicted("holed");
+        Path missing = cluster.objects(topic).get(0);
+        Path aside = Files.move(missing, folder.resolve("aside"));
+        UUID id = Wire.topicId(topic.getId()).value();
+        Uuid topicId = new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
+        var fetch = new ShareFetchRequestData()
+                .setGroupId("holed")
+                .setMemberId(Uuid.randomUuid().toString())
+                .setMaxRecords(1)
+                .setMaxWaitMs(200);
+        fetch.topics().add(new ShareFetchRequestData.FetchTopic().setTopicId(topicId));
+        fetch.topics().find(topicId).partitions().add(new ShareFetchRequestData.FetchPartition());
+
+        try (var consumer = join("holed", "implicit");
+                RawKafkaClient kafka = new RawKafkaClient(cluster.brokers.kafkaBootstrap())) {
+            await().pollInSameThread().atMost(PATIENCE).untilAsserted(() -> {
+                assertThat(consumer.poll(Duration.ofMillis(100))).isEmpty();
+                // Kafka's consumer retries without showing the error.
+                assertThat(kafka.call(fetch, 2, ShareFetchResponseData.class).responses())
+                        .flatMap(response -> response.partitions())
+                        .singleElement()
+                        .satisfies(partition -> {
+                            assertThat(partition.errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
+                            assertThat(partition.errorMessage()).contains(missing + " is missing");
+                        });
+            });
+            Files.move(aside, missing);
+
+            List<Long> offsets = new ArrayList<>();
+            await().pollInSameThread().atMost(PATIENCE).until(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> offsets.add(record.offset()));
+                return offsets.size() >= 500;
+            });
+            assertThat(offsets).isEqualTo(LongStream.range(0, 500).boxed().toList());
+        }
     }
 
     private static MixedHistory evicted(String topic) throws Exception {

@@ -7,13 +7,8 @@ import static io.gq.features.tiering.TieredCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.gq.cli.Tool;
-import io.gq.client.GqException;
 import io.gq.client.consumer.Consumer;
-import io.gq.client.consumer.OffsetReset;
 import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.QueueRecord;
@@ -21,9 +16,11 @@ import io.gq.core.TopicPartition;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.RawClient;
+import io.gq.it.cluster.RawKafkaClient;
 import io.gq.it.load.ReplicaScan;
 import io.gq.proto.v1.TopicInfo;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -33,9 +30,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,7 +48,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Tiered topics on three brokers. */
 @Tag("cluster")
@@ -59,7 +63,7 @@ class TieredStorageTest {
 
     @BeforeAll
     static void evictAHistory() throws IOException {
-        cluster = new TieredCluster(ClusterFixture.named("tiered").nodes(3).kafka(), folder.resolve("store"));
+        cluster = TieredCluster.mounted(ClusterFixture.named("tiered").nodes(3).kafka(), folder.resolve("store"));
         evicted("history", RECORDS);
     }
 
@@ -175,47 +179,111 @@ class TieredStorageTest {
     }
 
     @Test
-    void shouldNameAMissingObjectInsteadOfSkippingIt() throws IOException {
-        Path missing = cluster.objects(evicted("holed", 500)).get(0);
-        Path aside = folder.resolve("aside");
-        Files.move(missing, aside);
+    void shouldNameAMissingObjectToEveryReaderAndContinueOnceItIsBack() throws Exception {
+        Path missing = cluster.objects(evicted("holed", 500)).get(1);
+        Path aside = Files.move(missing, folder.resolve("aside"));
+        String cause = missing.getFileName() + " is missing";
+        int first = Integer.parseInt(missing.getFileName().toString().substring(0, 19));
+        cluster.topics.create("holed-copy", 1, 3);
+        cluster.run("create-route", "holed-route", "--from", "holed", "--default", "holed-copy", "--from-beginning");
+        cluster.run("create-queue", "holed-shell", "--topic", "holed", "--from-beginning");
 
-        Tool.Run run = cluster.admin.gq("consume", "holed", "--from-beginning", "--max", "1");
+        try (SdkReaders readers = new SdkReaders(cluster, "holed")) {
+            for (String command : List.of(
+                    "consume holed --from-beginning", "consume --queue holed-shell", "search holed --text absent")) {
+                Tool.Run run = cluster.admin.gq(command.split(" ", -1));
+                assertThat(run.exit()).as(command).isNotZero();
+                assertThat(run.err()).as(command).contains(cause);
+            }
+            for (String command : List.of("doctor", "describe-queue holed-polled", "describe-route holed-route")) {
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(cluster.admin
+                                        .run(command.split(" ", -1))
+                                        .out())
+                                .contains(cause));
+            }
+            assertThatKafkaFailsAt("holed", first);
+            readers.awaitStalled(first, cause);
+            assertThat(cluster.run("describe-group", "holed-handled")).contains("holed");
 
-        assertThat(run.out()).isEmpty();
-        assertThat(run.err()).contains(missing + " is missing");
-        assertThat(cluster.admin.run("doctor").out()).contains(missing + " is missing");
-        cluster.admin.run("create-queue", "holed-replay", "--topic", "holed", "--from-beginning");
-        try (QueueConsumer worker = cluster.client.queueConsumer("holed-replay").build()) {
-            await().pollInSameThread().atMost(PATIENCE).untilAsserted(() -> {
-                assertThat(worker.poll(Duration.ofMillis(100), 1)).isEmpty();
-                assertThat(cluster.admin.run("describe-queue", "holed-replay").out())
-                        .contains(missing + " is missing");
-            });
+            Files.move(aside, missing);
+
+            readers.awaitAll(500);
         }
-        Files.move(aside, missing);
-        await().atMost(PATIENCE)
-                .ignoreException(GqException.class)
-                .untilAsserted(() -> cluster.assertConsumes("holed", 0, 500));
+        cluster.assertConsumes("holed-copy", 0, 500);
     }
 
-    private static String firstWarningOfAConsumer(String topic) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.gq.client.consumer.StoreWaitLog");
-        ListAppender<ILoggingEvent> written = new ListAppender<>();
-        written.list = new CopyOnWriteArrayList<>();
-        written.start();
-        logger.addAppender(written);
-        try (Consumer consumer =
-                cluster.client.consumer().start(OffsetReset.EARLIEST).build()) {
-            consumer.assign(List.of(new TopicPartition(topic, 0)));
-            await().pollInSameThread().atMost(PATIENCE).until(() -> {
-                assertThat(consumer.poll(Duration.ofMillis(100))).isEmpty();
-                return !written.list.isEmpty();
-            });
-            return written.list.get(0).getFormattedMessage();
-        } finally {
-            logger.detachAppender(written);
+    private static void assertThatKafkaFailsAt(String topic, int offset) {
+        var fetch = new FetchRequestData()
+                .setTopics(List.of(new FetchTopic()
+                        .setTopic(topic)
+                        .setPartitions(List.of(
+                                new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 20)))));
+        var lookup = new ListOffsetsRequestData()
+                .setReplicaId(-1)
+                .setTopics(List.of(new ListOffsetsTopic()
+                        .setName(topic)
+                        .setPartitions(
+                                List.of(new ListOffsetsPartition().setTimestamp(FIRST_TIME_MS + 1_000L * offset)))));
+        try (RawKafkaClient kafka =
+                new RawKafkaClient(cluster.topics.leader(topic, 0).kafkaAddress())) {
+            var fetched =
+                    kafka.call(fetch, 12, FetchResponseData.class).responses().get(0);
+            var listed = kafka.call(lookup, 7, ListOffsetsResponseData.class)
+                    .topics()
+                    .get(0);
+            assertThat(List.of(
+                            fetched.partitions().get(0).errorCode(),
+                            listed.partitions().get(0).errorCode()))
+                    .containsOnly(Errors.KAFKA_STORAGE_ERROR.code());
         }
+    }
+
+    @Test
+    void shouldRenewTheMarkerAndEvictWhileOnlyTheControllersLeaderLacksTheStore() throws IOException {
+        int controller = cluster.client.admin().describeCluster().controller();
+        BrokerProcess unmounted = cluster.brokers.node(controller);
+        cluster.topics.create("forwarded", 1, 3, EAGER);
+        String other = String.valueOf(controller % 3 + 1);
+        Path mount = TieredCluster.mount(cluster.store, unmounted);
+        Files.delete(mount);
+        Files.createDirectory(mount);
+        try {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(unmounted.metric("gq_tier_marker_mismatch"))
+                            .contains(1.0));
+            long before = latestRenewal();
+            await().atMost(PATIENCE).until(() -> latestRenewal() >= before + 3);
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> cluster.run("transfer-leader", "forwarded", "--partition", "0", "--to", other));
+
+            cluster.produce("forwarded", 0, 500);
+
+            cluster.awaitEvicted("forwarded");
+            assertThat(cluster.client.admin().describeCluster().controller()).isEqualTo(controller);
+            assertThat(mount).isEmptyDirectory();
+        } finally {
+            Files.delete(mount);
+            Files.createSymbolicLink(mount, cluster.store);
+        }
+        await().atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(unmounted.metric("gq_tier_marker_mismatch")).contains(0.0));
+        cluster.assertConsumes("forwarded", 0, 500);
+    }
+
+    private static long latestRenewal() throws IOException {
+        Path root =
+                cluster.store.resolve(cluster.client.admin().describeCluster().clusterId());
+        long latest = 0;
+        try (DirectoryStream<Path> renewals = Files.newDirectoryStream(root, "marker-*-[0-7]")) {
+            for (Path renewal : renewals) {
+                latest = Math.max(
+                        latest, Long.parseLong(Files.readString(renewal).split("[= ]", -1)[1]));
+            }
+        }
+        return latest;
     }
 
     @Test
@@ -244,8 +312,10 @@ class TieredStorageTest {
                     .until(() -> cluster.brokers.brokers().stream()
                             .anyMatch(broker -> broker.output().contains("does not find the cluster's marker")));
             assertThat(cluster.store).isEmptyDirectory();
-            assertThat(firstWarningOfAConsumer("outage"))
-                    .contains("waiting for the object store", "does not find the cluster's marker");
+            try (SdkReaders readers = new SdkReaders(cluster, "outage")) {
+                readers.awaitWarnings("does not find the cluster's marker");
+                assertThat(readers.failures).isEmpty();
+            }
         } finally {
             Files.move(mounted, cluster.store, StandardCopyOption.ATOMIC_MOVE);
         }
