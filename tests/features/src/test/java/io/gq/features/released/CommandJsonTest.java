@@ -66,6 +66,9 @@ class CommandJsonTest {
                         .kafka()
                         .set("groups.shards", "1")
                         .set("storage.cleanup_interval", "500ms")
+                        .set(
+                                "tiering.location",
+                                Files.createDirectory(folder.resolve("store")).toString())
                         .start();
                 EmbeddedBroker standby = EmbeddedBroker.start(
                         folder.resolve("standby"), List.of("groups.shards=1", "storage.disk_reserve_bytes=16MB"));
