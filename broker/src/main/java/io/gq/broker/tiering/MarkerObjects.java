@@ -1,5 +1,6 @@
 package io.gq.broker.tiering;
 
+import io.gq.broker.wire.ReadOnly;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
 import io.gq.core.objects.ArchivedObjectException;
@@ -38,6 +39,14 @@ record MarkerObjects(@Nullable ObjectStore configured, NodeId node, Supplier<Clu
             throw new IOException("broker " + node + " has no tiering.location");
         }
         return configured;
+    }
+
+    /** Returns a view for dry runs, in which a write or a deletion throws DRY_RUN_PASSED. */
+    MarkerObjects readOnly() {
+        return configured == null
+                ? this
+                : new MarkerObjects(
+                        ReadOnly.of(ObjectStore.class, configured, "get", "list", "locationOf"), node, images);
     }
 
     /** The names of all of the cluster's objects start with it. */

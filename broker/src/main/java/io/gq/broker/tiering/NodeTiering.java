@@ -95,8 +95,17 @@ public final class NodeTiering implements AutoCloseable {
 
     /** @param propose commits a change from any broker, and completes once this broker's image has it */
     public StoreAdopter adopter(Function<ChangeTiering, CompletableFuture<?>> propose) {
+        return adopter(store.markers(), propose);
+    }
+
+    /** Returns an adopter that can only read the store. */
+    public StoreAdopter dryRunAdopter(Function<ChangeTiering, CompletableFuture<?>> propose) {
+        return adopter(store.markers().readOnly(), propose);
+    }
+
+    private StoreAdopter adopter(MarkerObjects markers, Function<ChangeTiering, CompletableFuture<?>> propose) {
         return new StoreAdopter(
-                store.markers(),
+                markers,
                 store.guard(),
                 new StoreAdopter.Environment(state.images()::current, propose, runtime.ids(), runtime.clock()));
     }
