@@ -26,4 +26,15 @@ record Blocking(Waits waits) {
             throw new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "The broker is shutting down.", e);
         }
     }
+
+    void pause(Duration time) {
+        try {
+            waits.get(new CompletableFuture<>(), time);
+        } catch (ExecutionException | TimeoutException expected) {
+            // Nothing completes the future.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BrokerException(ErrorCode.SHUTTING_DOWN, "The broker is shutting down.", e);
+        }
+    }
 }

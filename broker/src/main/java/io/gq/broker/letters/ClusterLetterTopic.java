@@ -6,7 +6,6 @@ import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.peer.QueuePeerClient;
 import io.gq.broker.service.MetadataChanges;
 import io.gq.controller.ControllerProposals;
-import io.gq.controller.Proposal;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.PartitionImage;
 import io.gq.controller.image.QueueImage;
@@ -94,9 +93,8 @@ public final class ClusterLetterTopic implements LetterTopic {
         if (image.topic(topic).isPresent()) {
             return false;
         }
-        // The topic may be newer than this image. An alter that changes nothing returns the controller's current one.
-        Proposal barrier = cluster.proposals().alterQueue(image, queue, queue.policy());
-        return blocking.await(cluster.changes().propose(barrier)).topic(topic).isEmpty();
+        // The topic may be newer than this image.
+        return blocking.await(cluster.changes().latest()).topic(topic).isEmpty();
     }
 
     @Override

@@ -6,11 +6,13 @@ import io.gq.core.Feature;
 import io.gq.core.Features;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
+import io.gq.core.service.DryRun;
 import io.gq.core.time.Waits;
 import io.gq.partition.leader.queue.LetterLedger;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.machine.PartitionView;
 import io.gq.partition.tier.NotLocalException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -31,6 +33,8 @@ public final class DeadLetters {
     private static final Duration BACKOFF_FIRST = Duration.ofMillis(200);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
     private static final int FAILURES_PER_WARNING = 12;
+    private static final Duration PREVIEW_POLL = Duration.ofMillis(20);
+    private static final int PREVIEW_POLLS_MAX = 50;
 
     /**
      * @param background runs copying, adoption, recovery and expiry, which block
@@ -111,15 +115,67 @@ public final class DeadLetters {
                 LOG.debug("scanning without the uncopied dead letters queue={}", source.queue(), e);
             }
         }
-        return new ScanStep(source, leader.letters(), topic, scan, blocking).run();
+        LetterLedger ledger = leader.letters();
+        ScanStep step = new ScanStep(source, ledger, topic, scan);
+        ByteBuffer next = step.run();
+        if (!step.gone().isEmpty()) {
+            blocking.await(ledger.expired(step.gone()));
+        }
+        int resolved = 0;
+        if (!step.redriven().isEmpty()) {
+            resolved = blocking.await(ledger.redrive(step.redriven()));
+        } else if (scan.action() == LetterScan.Action.DISCARD && !step.matches().isEmpty()) {
+            resolved = blocking.await(ledger.discard(step.matches()));
+        }
+        return step.page(resolved, next);
+    }
+
+    /**
+     * Like {@link #scan}, for a dry run. It waits briefly for the copying and recovery that a scan would do itself.
+     *
+     * @throws BrokerException DRY_RUN_PASSED for a redrive or a discard
+     */
+    public CompletableFuture<LetterScan.Page> preview(LetterScan scan) {
+        if (scan.action() == LetterScan.Action.REDRIVE || scan.action() == LetterScan.Action.DISCARD) {
+            throw DryRun.passed();
+        }
+        return leader.confirm()
+                .thenApplyAsync(
+                        leads -> {
+                            if (!scan.cursor().hasRemaining()) {
+                                awaitBackground();
+                            }
+                            ScanStep step = new ScanStep(source, leader.letters(), topic, scan);
+                            return step.page(0, step.run());
+                        },
+                        env.scans());
+    }
+
+    private void awaitBackground() {
+        for (int polls = 0;
+                polls < PREVIEW_POLLS_MAX && (recoveryDue() || leader.depth().dying() > 0);
+                polls++) {
+            blocking.pause(PREVIEW_POLL);
+        }
+        if (recoveryDue()) {
+            throw stillRecovering();
+        }
+    }
+
+    private boolean recoveryDue() {
+        return env.features().has(Feature.DETACHED_LETTERS) && recovery.due();
+    }
+
+    private static BrokerException stillRecovering() {
+        return new BrokerException(
+                ErrorCode.NOT_READY, "The queue is still adopting its restored dead letters; retry shortly.");
     }
 
     /** A scan that starts after a restore must not miss the restored letters. */
     private void finishRecovery() {
-        for (int steps = 0; env.features().has(Feature.DETACHED_LETTERS) && recovery.due(); steps++) {
+        for (int steps = 0; recoveryDue(); steps++) {
             if (steps == RECOVERY_STEPS_PER_SCAN) {
-                throw new BrokerException(
-                        ErrorCode.NOT_READY, "The queue is still adopting its restored dead letters; retry shortly.");
+                throw stillRecovering();
             }
             boolean unused = recovery.step();
         }

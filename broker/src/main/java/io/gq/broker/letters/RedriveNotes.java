@@ -34,7 +34,7 @@ final class RedriveNotes {
     }
 
     /** Without the group coordinator, returns no notes, so that its outage does not make dead letters unavailable. */
-    static RedriveNotes ifAvailable(LetterTopic topic, LetterId inPartitionOf) {
+    static RedriveNotes ifAvailable(LetterTopicReader topic, LetterId inPartitionOf) {
         List<GroupOffset> committed;
         try {
             committed = topic.redriveNotes();

@@ -9,7 +9,7 @@ import io.gq.core.record.DecodeGate;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.service.QueueService;
-import io.gq.partition.leader.queue.LetterLedger;
+import io.gq.partition.leader.queue.LetterList;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one step of a {@link LetterScan}: at most one page of the ledger and one read of letters. Blocks; used once. */
+/** Reads one step of a {@link LetterScan}: at most one page of the ledger and one read of letters. Changes nothing. Blocks; used once. */
 final class ScanStep {
 
     /** A step ends once it holds this much. With one more letter of an ordinary size, a response stays within gRPC's default 4 MB. */
@@ -37,10 +37,9 @@ final class ScanStep {
     private static final ByteBuffer COMPLETE = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final LetterSource source;
-    private final LetterLedger ledger;
-    private final LetterTopic topic;
+    private final LetterList ledger;
+    private final LetterTopicReader topic;
     private final LetterScan scan;
-    private final Blocking blocking;
     private final String cause;
 
     private final List<LetterId> matches = new ArrayList<>();
@@ -52,27 +51,35 @@ final class ScanStep {
     private long heldBytes;
     private long decodedBytes;
 
-    ScanStep(LetterSource source, LetterLedger ledger, LetterTopic topic, LetterScan scan, Blocking blocking) {
+    ScanStep(LetterSource source, LetterList ledger, LetterTopicReader topic, LetterScan scan) {
         this.source = source;
         this.ledger = ledger;
         this.topic = topic;
         this.scan = scan;
-        this.blocking = blocking;
         this.cause = scan.cause().toLowerCase(Locale.ROOT);
     }
 
-    LetterScan.Page run() {
+    /** Returns the cursor of the next step. */
+    ByteBuffer run() {
         LetterCursor cursor = scan.cursor().hasRemaining() ? LetterCursor.decode(scan.cursor()) : start();
-        ByteBuffer next = cursor == null ? COMPLETE : advance(cursor);
-        if (!gone.isEmpty()) {
-            blocking.await(ledger.expired(gone));
-        }
-        int resolved = 0;
-        if (!redriven.isEmpty()) {
-            resolved = blocking.await(ledger.redrive(redriven));
-        } else if (scan.action() == LetterScan.Action.DISCARD && !matches.isEmpty()) {
-            resolved = blocking.await(ledger.discard(matches));
-        }
+        return cursor == null ? COMPLETE : advance(cursor);
+    }
+
+    List<LetterId> matches() {
+        return matches;
+    }
+
+    /** The letters that the ledger lists, but that were deleted or redriven by a client. */
+    List<LetterId> gone() {
+        return gone;
+    }
+
+    /** The batches that return the matches to their queue. */
+    Map<LetterId, ByteBuffer> redriven() {
+        return redriven;
+    }
+
+    LetterScan.Page page(int resolved, ByteBuffer next) {
         return new LetterScan.Page(matches.size(), resolved, shown, jobIds, failures, next);
     }
 

@@ -327,6 +327,24 @@ class DeadLettersTest {
         assertThat(leader.depth().deadLetters()).isZero();
     }
 
+    @Test
+    void shouldNeitherCopyNorForgetLettersInADryRun() {
+        lead(3);
+        kill(List.of("a", "b"), "broken");
+        noteRedriven(1, "");
+        source.append(List.of("c"));
+        rejectAll("broken");
+        List<Long> before = List.of(source.entries(), topic.log.entries());
+
+        Page counted = letters.preview(new LetterScan("work", 0, Action.COUNT, START, 10, Set.of(), Set.of(), null, ""))
+                .join();
+
+        assertThat(counted.matched()).isOne();
+        assertThat(List.of(source.entries(), topic.log.entries())).isEqualTo(before);
+        assertThat(step(Action.COUNT, START, 10).matched()).isEqualTo(2);
+        assertThat(List.of(source.entries(), topic.log.entries())).isNotEqualTo(before);
+    }
+
     private void lead(int featureLevel) {
         level = featureLevel;
         leader = source.queue(0, QueuePolicy.DEFAULT);

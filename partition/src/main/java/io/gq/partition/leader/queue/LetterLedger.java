@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A queue's dead letters in one partition. The partition decides which letters are still dead; their payloads are in the dead-letter topic.
  * Everything but {@link #uncopied} and {@link #copied} needs feature level 3. Thread-safe; may read the disk.
  */
-public final class LetterLedger {
+public final class LetterLedger implements LetterList {
 
     private final Supplier<QueueContext> context;
     private final EntryPipeline pipeline;
@@ -78,11 +78,12 @@ public final class LetterLedger {
                         OffsetRange.of(copy.getKey()), copy.getValue().orElse(null))));
     }
 
-    /** Returns the letters that are still dead, ordered by topic id, partition and offset. */
+    @Override
     public List<LetterId> list(@Nullable LetterId after, int max) {
         return ready().read(queue -> queue.letters(after, max)).orElse(List.of());
     }
 
+    @Override
     public boolean isDead(LetterId letter) {
         return ready().read(queue -> queue.isDead(letter)).orElse(false);
     }
