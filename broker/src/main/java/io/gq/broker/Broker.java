@@ -154,7 +154,7 @@ public final class Broker implements AutoCloseable {
                 runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, security, tiers);
         nodeServices = services;
         NodeKafka.frontDoor(runtime, state, services).ifPresent(doors::open);
-        NodeApi api = new NodeApi(runtime, state, disk.guard(), services, services.security());
+        NodeApi api = new NodeApi(runtime, state, disk.guard(), services);
         doors.serveApi(api);
         doors.openGrpc(security.logins(), state.connections(), services, cluster.endpoint(), api.endpoint());
         state.peers().learn(runtime.node(), listeners());

@@ -1,12 +1,8 @@
 package io.gq.broker;
 
-import io.gq.broker.admin.AdminEndpoint;
 import io.gq.broker.admin.DiagnosticsEndpoint;
-import io.gq.broker.admin.IssuersEndpoint;
-import io.gq.broker.admin.SecurityEndpoint;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
-import io.gq.broker.groups.GroupsEndpoint;
 import io.gq.broker.grpc.BrokerEndpoint;
 import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.grpc.FrontDoorMetrics;
@@ -18,7 +14,6 @@ import io.gq.broker.node.NodeThreads;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerEndpoint;
 import io.gq.broker.security.Logins;
-import io.gq.broker.service.RunMode;
 import io.gq.console.HttpListener;
 import io.gq.console.MonitoringPages;
 import io.gq.core.activity.ClientConnections;
@@ -26,11 +21,6 @@ import io.gq.core.security.Authorizer;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
 import io.gq.core.service.HealthView;
-import io.gq.core.service.Services;
-import io.gq.proto.v1.AdminGrpc;
-import io.gq.proto.v1.BrokerGrpc;
-import io.gq.proto.v1.GroupsGrpc;
-import io.gq.proto.v1.SecurityGrpc;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.time.Duration;
@@ -93,26 +83,18 @@ final class FrontDoors {
             PeerEndpoint peers,
             ForwardingEndpoint forwarding) {
         NodeThreads threads = runtime.threads();
-        Authorizer authorizer = node.security().authorizer();
-        BrokerEndpoint clients = new BrokerEndpoint(
-                runtime.nanoClock(),
-                runtime.scheduler(),
-                runtime.config().produce(),
-                () -> runtime.live().current().fetch(),
-                node.services(),
-                runtime.metrics().frontDoor());
-        List<BindableService> endpoints = new ArrayList<>(List.of(
-                new AdminEndpoint(node.services(), node.operators(), authorizer, threads.calls()),
+        Authorizer authorizer = node.real().security().authorizer();
+        BrokerEndpoint clients = records(node.real(), runtime.metrics().frontDoor());
+        List<BindableService> real = new ArrayList<>(node.real().endpoints());
+        real.addAll(node.otherEndpoints());
+        real.addAll(List.of(
                 new LoginEndpoint(logins, runtime.scheduler()),
-                new IssuersEndpoint(node.security().issuers()),
-                new SecurityEndpoint(node.security().admin(), node.quotas().tenants()::usage),
-                new GroupsEndpoint(node.services().groups()),
-                node.maintenance().configEndpoint(),
                 new DiagnosticsEndpoint(node.maintenance().inspection(), node.activity()),
                 forwarding,
                 peers));
-        endpoints.addAll(node.endpoints());
-        endpoints.addAll(dryRuns(runtime, node));
+        List<BindableService> dry = new ArrayList<>(node.dryRun().endpoints());
+        dry.add(records(node.dryRun(), FrontDoorMetrics.NONE));
+        List<BindableService> endpoints = new DryRunMethods(dry).serveWith(real);
         open(new GrpcFrontDoor(
                 runtime.nanoClock(),
                 runtime.live(),
@@ -140,50 +122,14 @@ final class FrontDoors {
                         threads.rounds())));
     }
 
-    /** The features add their own. */
-    private static List<BindableService> dryRuns(BrokerRuntime runtime, NodeServices node) {
-        Services services = node.dryRunServices();
-        BrokerEndpoint records = new BrokerEndpoint(
+    private BrokerEndpoint records(OfferedServices offered, FrontDoorMetrics metrics) {
+        return new BrokerEndpoint(
                 runtime.nanoClock(),
                 runtime.scheduler(),
                 runtime.config().produce(),
                 () -> runtime.live().current().fetch(),
-                services,
-                FrontDoorMetrics.NONE);
-        AdminEndpoint admin = new AdminEndpoint(
-                services,
-                node.operators(RunMode.DRY),
-                node.security().authorizer(),
-                runtime.threads().calls());
-        return List.of(
-                DryRunMethods.of(records, BrokerGrpc.getProduceMethod(), BrokerGrpc.getAllocateProducerIdMethod()),
-                DryRunMethods.of(
-                        new SecurityEndpoint(
-                                node.dryRunSecurity(), node.quotas().tenants()::usage),
-                        SecurityGrpc.getSetModeMethod(),
-                        SecurityGrpc.getCreateUserMethod(),
-                        SecurityGrpc.getAlterUserMethod(),
-                        SecurityGrpc.getSetPasswordMethod(),
-                        SecurityGrpc.getDeleteUserMethod(),
-                        SecurityGrpc.getCreateTokenMethod(),
-                        SecurityGrpc.getRevokeTokenMethod(),
-                        SecurityGrpc.getCreateAclsMethod(),
-                        SecurityGrpc.getDeleteAclsMethod(),
-                        SecurityGrpc.getAlterQuotaMethod(),
-                        SecurityGrpc.getPutTenantMethod(),
-                        SecurityGrpc.getDeleteTenantMethod()),
-                DryRunMethods.of(
-                        admin,
-                        AdminGrpc.getCreateTopicMethod(),
-                        AdminGrpc.getAlterTopicMethod(),
-                        AdminGrpc.getAddPartitionsMethod(),
-                        AdminGrpc.getDeleteTopicMethod(),
-                        AdminGrpc.getTransferLeaderMethod(),
-                        AdminGrpc.getBalanceLeadersMethod()),
-                DryRunMethods.of(
-                        new GroupsEndpoint(services.groups()),
-                        GroupsGrpc.getCommitMethod(),
-                        GroupsGrpc.getDeleteMethod()));
+                offered.services(),
+                metrics);
     }
 
     void open(FrontDoor door) {

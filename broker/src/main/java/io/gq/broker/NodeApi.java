@@ -23,15 +23,14 @@ import io.gq.console.HttpListener;
 import io.gq.console.HttpSettings;
 import io.gq.console.api.RestApi;
 import io.gq.console.cluster.Backend;
-import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
-import io.gq.core.service.OperationsService;
 import io.gq.partition.state.delay.TimedBatch;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the REST API. Every broker serves forwarded calls, even if its own HTTP listener is off. Thread-safe. */
@@ -41,14 +40,15 @@ final class NodeApi implements AutoCloseable {
     private final ForwardingClient peers;
     private final ForwardingEndpoint endpoint;
     private final Backend backend;
+    private final Backend dryRunBackend;
     private @Nullable RestApi api;
 
-    NodeApi(BrokerRuntime runtime, NodeState state, DiskGuard disk, NodeServices node, SecurityServices security) {
+    NodeApi(BrokerRuntime runtime, NodeState state, DiskGuard disk, NodeServices node) {
         Executor workers = runtime.threads().api();
         env = new HttpEnvironment(
                 runtime.node(),
                 () -> state.images().image().clusterId(),
-                security,
+                node.real().security(),
                 state.connections(),
                 node.quotas().rates(),
                 runtime.nanoClock(),
@@ -75,34 +75,33 @@ final class NodeApi implements AutoCloseable {
                 workers.execute(state.flows()::tick);
             }
         });
-        OperationsService operations = new BrokerOperations(
-                security.authorizer(),
-                state.images(),
-                state.hosted(),
-                node.operators().replicas(),
-                history,
-                state.tenants(),
-                runtime.config().clusterName(),
-                runtime.clock().millis(),
-                disk::freeBytes,
-                () -> (long) (1000 * metrics.total("gq_scrub_last_round_timestamp_seconds")));
         peers = new ForwardingClient(
                 runtime.node(),
                 state.images(),
                 state::heardLately,
                 () -> new PeerClients(state.peers(), runtime.nanoClock(), connector),
                 runtime.config().server().callsPerConnectionMax());
-        backend = new Backend(
-                node.services(),
-                security,
-                operations,
+        Function<OfferedServices, Backend> backends = offered -> new Backend(
+                offered.services(),
+                offered.security(),
+                new BrokerOperations(
+                        offered.security().authorizer(),
+                        state.images(),
+                        offered.hosted(),
+                        offered.operators().replicas(),
+                        history,
+                        state.tenants(),
+                        runtime.config().clusterName(),
+                        runtime.clock().millis(),
+                        disk::freeBytes,
+                        () -> (long) (1000 * metrics.total("gq_scrub_last_round_timestamp_seconds"))),
                 node.activity(),
                 new BrokerMaintenance(
-                        security.authorizer(),
+                        offered.security().authorizer(),
                         node.maintenance().inspection(),
-                        node.operators(),
+                        offered.operators(),
                         runtime.threads().calls()),
-                node.configService(),
+                offered.config(),
                 metrics.frontDoor()::produceReceived,
                 batch -> {
                     var unused =
@@ -114,7 +113,9 @@ final class NodeApi implements AutoCloseable {
                 runtime.clock(),
                 runtime.nanoClock(),
                 runtime.random());
-        endpoint = new ForwardingEndpoint(state.images(), () -> api().cluster(), workers);
+        backend = backends.apply(node.real());
+        dryRunBackend = backends.apply(node.dryRun());
+        endpoint = new ForwardingEndpoint(state.images(), caller -> api().cluster(caller), workers);
     }
 
     static HttpSettings.Access access(BrokerConfig config) {
@@ -173,7 +174,7 @@ final class NodeApi implements AutoCloseable {
     /** Created on first use, to keep it out of the startup time. */
     private synchronized RestApi api() {
         if (api == null) {
-            api = RestApi.create(backend);
+            api = RestApi.create(backend, dryRunBackend);
         }
         return api;
     }

@@ -40,12 +40,12 @@ final class NodeKafka {
                 runtime.scheduler(),
                 runtime.threads().serving(),
                 node.services(),
-                new KafkaAdmin(
-                        node.security().authorizer(),
-                        state.images(),
-                        state.newPartitions(),
-                        node.operators().replicas()),
-                node.security(),
+                admin(state, node.real()),
+                node.real().security(),
+                new KafkaEnvironment.DryRuns(
+                        node.dryRun().services(),
+                        admin(state, node.dryRun()),
+                        node.dryRun().security()),
                 state.connections(),
                 node.quotas().rates(),
                 () -> handlerConfig(runtime.live().current()),
@@ -56,6 +56,14 @@ final class NodeKafka {
                 .filter(joined -> joined.registration().registered())
                 .isPresent();
         return Optional.of(runtime.network().kafkaDoor(env, listeners, registered));
+    }
+
+    private static KafkaAdmin admin(NodeState state, OfferedServices offered) {
+        return new KafkaAdmin(
+                offered.security().authorizer(),
+                state.images(),
+                state.newPartitions(),
+                offered.operators().replicas());
     }
 
     private static KafkaConfig handlerConfig(BrokerConfig config) {

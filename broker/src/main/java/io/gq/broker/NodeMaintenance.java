@@ -1,17 +1,13 @@
 package io.gq.broker;
 
 import io.gq.broker.admin.ClusterConfigService;
-import io.gq.broker.admin.ConfigEndpoint;
 import io.gq.broker.admin.ListenerProbe;
 import io.gq.broker.admin.SelfInspection;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.peer.ConfigClient;
 import io.gq.broker.peer.PeerClients;
-import io.gq.broker.security.AuthorizedConfig;
 import io.gq.core.NodeId;
-import io.gq.core.security.Authorizer;
-import io.gq.core.service.ConfigService;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
@@ -22,17 +18,16 @@ final class NodeMaintenance {
     private final NodeId self;
     private final NodeState state;
     private final ClusterConfigService config;
-    private final ConfigService authorized;
+
     private final SelfInspection inspection;
 
-    NodeMaintenance(
-            BrokerRuntime runtime, NodeState state, NodeStorage storage, PeerClients clients, Authorizer authorizer) {
+    NodeMaintenance(BrokerRuntime runtime, NodeState state, NodeStorage storage, PeerClients clients) {
         this.self = runtime.node();
         this.state = state;
         Executor executor = runtime.threads().calls();
         config = new ClusterConfigService(
                 runtime.live(), new ConfigClient(storage::clusterIdIfAny, clients), this::brokers, executor);
-        authorized = new AuthorizedConfig(authorizer, config);
+
         inspection = new SelfInspection(
                 runtime.live(),
                 runtime.clock(),
@@ -43,12 +38,9 @@ final class NodeMaintenance {
                 executor);
     }
 
-    ConfigService configService() {
-        return authorized;
-    }
-
-    ConfigEndpoint configEndpoint() {
-        return new ConfigEndpoint(authorized, config);
+    /** Does not authorize its callers. */
+    ClusterConfigService config() {
+        return config;
     }
 
     SelfInspection inspection() {

@@ -20,6 +20,7 @@ import io.gq.broker.security.SecurityChanges;
 import io.gq.broker.security.SecurityState;
 import io.gq.broker.service.MetadataChanges;
 import io.gq.broker.wire.ErrorMapping;
+import io.gq.broker.wire.ReadOnly;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.SecurityImage;
@@ -27,9 +28,9 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.security.AuditSink;
+import io.gq.core.security.AuthenticationService;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Passwords;
-import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Principal;
@@ -162,8 +163,8 @@ final class NodeSecurity {
                 : Optional.empty();
     }
 
-    /** The services for the listeners, and the one that serves dry runs. */
-    record Started(SecurityServices services, SecurityAdminService dryRuns) {}
+    /** The services for the listeners, and those that serve dry runs. */
+    record Started(SecurityServices services, SecurityServices dryRuns) {}
 
     /** Starts to follow the cluster's security state. Call it once. */
     Started start(ControllerProposals proposals, MetadataChanges metadata) {
@@ -200,7 +201,16 @@ final class NodeSecurity {
                 new IssuerAdmin(env, state, changes, issuers.keys(), issuers.verifier()),
                 issuers.codeFlow().map(logins::signIn),
                 audit);
-        return new Started(services, new SecurityAdmin(env, settings, state, changes.dryRun(state, runtime.clock())));
+        SecurityChanges none = changes.dryRun(state, runtime.clock());
+        return new Started(
+                services,
+                new SecurityServices(
+                        ReadOnly.of(AuthenticationService.class, logins, "mode"),
+                        authorizer,
+                        new SecurityAdmin(env, settings, state, none),
+                        new IssuerAdmin(env, state, none, issuers.keys(), issuers.verifier()),
+                        Optional.empty(),
+                        audit));
     }
 
     private void initialize(InitialSecurity initial) {

@@ -1,10 +1,15 @@
 package io.gq.broker;
 
+import io.gq.broker.admin.AdminEndpoint;
 import io.gq.broker.admin.BrokerActivity;
+import io.gq.broker.admin.ClusterConfigService;
+import io.gq.broker.admin.ConfigEndpoint;
+import io.gq.broker.admin.IssuersEndpoint;
 import io.gq.broker.admin.Operators;
 import io.gq.broker.admin.PartitionRecovery;
 import io.gq.broker.admin.PartitionVerification;
 import io.gq.broker.admin.ReplicaAdmin;
+import io.gq.broker.admin.SecurityEndpoint;
 import io.gq.broker.admin.UpgradeFinalization;
 import io.gq.broker.audit.AuditReader;
 import io.gq.broker.backup.NodeBackups;
@@ -14,6 +19,7 @@ import io.gq.broker.groups.DryRunGroups;
 import io.gq.broker.groups.ExistingOffsets;
 import io.gq.broker.groups.GroupFlows;
 import io.gq.broker.groups.GroupMeters;
+import io.gq.broker.groups.GroupsEndpoint;
 import io.gq.broker.groups.QueueShareGroups;
 import io.gq.broker.groups.ShardedClassicGroups;
 import io.gq.broker.groups.ShardedGroupService;
@@ -32,15 +38,14 @@ import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.Mesh;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.QueuePeer;
-import io.gq.broker.peer.QueuePeerClient;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.broker.queues.NodeQueues;
-import io.gq.broker.queues.ShareQueues;
 import io.gq.broker.routes.NodeRoutes;
 import io.gq.broker.scaling.BrokerReports;
 import io.gq.broker.scaling.NodeScaling;
 import io.gq.broker.schedules.CronCalendar;
 import io.gq.broker.schedules.NodeSchedules;
+import io.gq.broker.security.AuthorizedConfig;
 import io.gq.broker.security.AuthorizingServices;
 import io.gq.broker.security.ImageNames;
 import io.gq.broker.security.Permissions;
@@ -48,7 +53,6 @@ import io.gq.broker.security.ResourceNames;
 import io.gq.broker.service.ControllerTopicService;
 import io.gq.broker.service.Descriptions;
 import io.gq.broker.service.DiskRoom;
-import io.gq.broker.service.DryRunService;
 import io.gq.broker.service.ImageClusterService;
 import io.gq.broker.service.MetadataCatchUp;
 import io.gq.broker.service.MetadataChanges;
@@ -57,41 +61,43 @@ import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.PartitionStorageService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
-import io.gq.broker.service.RunMode;
 import io.gq.broker.tiering.NodeTiering;
+import io.gq.broker.tiering.StoreAdopter;
 import io.gq.broker.transactions.NodeTransactions;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.security.Authorizer;
-import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.ActivityService;
 import io.gq.core.service.ByteBudget;
-import io.gq.core.service.ClassicGroupService;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ConfigService;
+import io.gq.core.service.DryRun;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.HalfMessageService;
-import io.gq.core.service.KafkaGroupService;
 import io.gq.core.service.MoveService;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
+import io.gq.core.service.ProducerIdService;
 import io.gq.core.service.ProducerIdService.ProducerIdentity;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.RouteService;
 import io.gq.core.service.ScalingService;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.Services;
-import io.gq.core.service.ShareGroupService;
 import io.gq.core.service.StorageService;
 import io.gq.core.service.TopicService;
+import io.gq.core.service.TransactionService;
+import io.gq.proto.v1.ChangeTiering;
 import io.grpc.BindableService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 
 /** What a node does for clients and operators, put together from its storage and from what it knows. Nothing here has to be stopped. */
 final class NodeServices {
@@ -104,7 +110,6 @@ final class NodeServices {
     private final NodeMaintenance maintenance;
     private final ControllerProposals proposals;
     private final KnownRoster roster;
-    private final NodeTiering tiering;
 
     private final Router router;
     private final DiskRoom room;
@@ -114,13 +119,12 @@ final class NodeServices {
     private final ReplicaClient replicas;
     private final MetadataChanges changes;
     private final NodeQuotas quotas;
-    private final Services services;
-    private final Services dryRunServices;
-    private final NodeSecurity.Started security;
+    private final OfferedServices real;
+    private final OfferedServices dryRun;
     private final ActivityService activity;
     private final QueuePeer queuePeer;
     private final NodeTransactions transactions;
-    private final List<BindableService> endpoints = new ArrayList<>();
+    private final List<BindableService> otherEndpoints = new ArrayList<>();
 
     NodeServices(
             BrokerRuntime runtime,
@@ -132,14 +136,14 @@ final class NodeServices {
             ControllerProposals proposals,
             NodeSecurity nodeSecurity,
             NodeTiering tiering) {
-        this.tiering = tiering;
+
         Authorizer authorizer = nodeSecurity.authorizer();
         this.runtime = runtime;
         this.config = runtime.config();
         this.state = state;
         this.storage = storage;
         this.load = load;
-        this.maintenance = new NodeMaintenance(runtime, state, storage, clients, authorizer);
+        this.maintenance = new NodeMaintenance(runtime, state, storage, clients);
         this.proposals = proposals;
         this.roster = roster;
         router = new Router(runtime.node(), state.images(), state.hosted(), state.leaders(), state::heardLately);
@@ -169,9 +173,24 @@ final class NodeServices {
                 state.leaders(),
                 runtime.scheduler(),
                 config.cluster().requestTimeout());
-        security = nodeSecurity.start(proposals, changes);
-        quotas = new NodeQuotas(runtime, state.images(), state.tenants(), brokerReports());
-        ControllerTopicService topics = topics(changes);
+        NodeSecurity.Started security = nodeSecurity.start(proposals, changes);
+        ResourceNames names = new ImageNames(state.images()::image);
+        FeatureContext node = new FeatureContext(
+                runtime,
+                state,
+                router,
+                state.hosted(),
+                state.member()::controllerReplica,
+                storage::clusterId,
+                clients,
+                proposals,
+                changes,
+                room,
+                budgets(),
+                new Permissions(authorizer, names));
+        FeatureContext readOnly = node.dryRun();
+        quotas = new NodeQuotas(runtime, state.images(), state.tenants(), brokerReports(node));
+        ControllerTopicService topics = topics(node);
         ShardedGroupService groups = groups();
         activity = new BrokerActivity(
                 runtime.node(),
@@ -181,127 +200,152 @@ final class NodeServices {
                 new AuditReader(BrokerRuntime.auditFile(config)),
                 runtime.threads().letterScans());
         ProducerIds producerIds = producerIds();
-        ResourceNames names = new ImageNames(state.images()::image);
         TopicService authorizedTopics = AuthorizingServices.topics(authorizer, names, topics);
-        TopicService dryRunTopics = AuthorizingServices.topics(authorizer, names, dryRunTopics());
-        FeatureContext node = new FeatureContext(
-                runtime,
-                state,
-                router,
-                clients,
-                proposals,
-                changes,
-                room,
-                budgets(),
-                new Permissions(authorizer, names),
-                RunMode.REAL);
+        ControllerTopicService readOnlyTopics = topics(readOnly);
+        TopicService dryRunTopics = AuthorizingServices.topics(authorizer, names, readOnlyTopics);
         transactions = new NodeTransactions(node, groups, producerIds);
         groups.start(transactions.cluster(), state.led());
-        endpoints.add(NodeBackups.wire(node, groups));
-        NodeQueues queues = new NodeQueues(
-                node,
-                new QueuePeerClient(storage::clusterId, clients, node.requestTimeout()),
-                topics,
-                authorizedTopics);
+        otherEndpoints.add(NodeBackups.wire(node, groups));
+        NodeQueues queues = new NodeQueues(node, topics, authorizedTopics, dryRunTopics);
         queuePeer = queues.peer(groups);
-        endpoints.add(NodeLoads.wire(node, topics, load::roomBytes));
-        services = AuthorizingServices.of(
-                authorizer,
-                names,
-                new Services(
-                        produce(RunMode.REAL),
-                        fetch(),
-                        storageService(),
+        Features features = new Features(
+                new NodeScaling(node, roster, this::brokerReports).wire(controller, replicas, state::stopping),
+                queues.wire(),
+                NodeSchedules.wire(node),
+                NodeHalfMessages.wire(node, state::stopping),
+                NodeMoves.wire(node, load::diskFull),
+                transactions.wire(produce(node), produce(readOnly)),
+                NodeRoutes.wire(node, authorizedTopics, dryRunTopics));
+        features.all().forEach(feature -> otherEndpoints.addAll(feature.peerEndpoints()));
+        real = offer(
+                features,
+                new Means(
+                        node,
+                        false,
                         topics,
-                        cluster(),
-                        serve(new NodeScaling(node, roster, brokerReports())
-                                .wire(controller, replicas, state::stopping)),
                         producerIds,
                         groups,
-                        groupProtocols(groups, queues),
-                        serve(queues.wire(dryRunTopics)),
-                        serve(NodeSchedules.wire(node)),
-                        serve(NodeHalfMessages.wire(node, state::stopping)),
-                        serve(NodeMoves.wire(node, replicas, load::diskFull)),
-                        serve(transactions.wire(produce(RunMode.REAL), produce(RunMode.DRY))),
-                        serve(NodeRoutes.wire(node, authorizedTopics, dryRunTopics)),
-                        node.budgets()));
-        dryRunServices = AuthorizingServices.of(authorizer, names, dryRunServices(groups, node.budgets()));
-    }
-
-    /** Built without the real services, so that a dry endpoint cannot reach one. */
-    private Services dryRunServices(ShardedGroupService groups, ProcessBudgets budgets) {
+                        groupProtocols(groups, queues.shares()),
+                        security.services(),
+                        maintenance.config(),
+                        tiering::adopter,
+                        this::acceptLevel));
         // Allocating a producer id could change the metadata. No partition sees these, but a producer needs another
         // after each rejection.
         AtomicLong dryRunIds = new AtomicLong();
-        return new Services(
-                produce(RunMode.DRY),
-                DryRunService.none(FetchService.class),
-                DryRunService.none(StorageService.class),
-                dryRunTopics(),
-                DryRunService.of(ClusterService.class, cluster(), "node", "onNews"),
-                DryRunService.none(ScalingService.class),
-                caller -> CompletableFuture.completedFuture(new ProducerIdentity(dryRunIds.incrementAndGet(), 0)),
-                DryRunService.of(
-                        GroupService.class, new DryRunGroups(groups, state.images()), "commit", "delete", "describe"),
-                new GroupProtocols(
-                        DryRunService.none(KafkaGroupService.class),
-                        DryRunService.none(ClassicGroupService.class),
-                        DryRunService.none(ShareGroupService.class)),
-                DryRunService.none(QueueService.class),
-                DryRunService.none(ScheduleService.class),
-                DryRunService.none(HalfMessageService.class),
-                DryRunService.none(MoveService.class),
-                transactions.dryRun(produce(RunMode.DRY)),
-                DryRunService.none(RouteService.class),
-                budgets);
+        ShardedGroupService readOnlyGroups = groups.readOnly();
+        dryRun = offer(
+                features,
+                new Means(
+                        readOnly,
+                        true,
+                        readOnlyTopics,
+                        caller ->
+                                CompletableFuture.completedFuture(new ProducerIdentity(dryRunIds.incrementAndGet(), 0)),
+                        new DryRunGroups(readOnlyGroups),
+                        groupProtocols(readOnlyGroups, queues.dryRunShares()),
+                        security.dryRuns(),
+                        maintenance.config().dryRun(),
+                        tiering::dryRunAdopter,
+                        level -> {
+                            throw DryRun.passed();
+                        }));
     }
 
-    private TopicService dryRunTopics() {
-        return DryRunService.of(
-                TopicService.class, topics(changes.dryRun()), "create", "preview", "alter", "addPartitions", "delete");
+    private record Features(
+            Wired<ScalingService> scaling,
+            Wired<QueueService> queues,
+            Wired<ScheduleService> schedules,
+            Wired<HalfMessageService> halfMessages,
+            Wired<MoveService> moves,
+            Wired<TransactionService> transactions,
+            Wired<RouteService> routes) {
+
+        List<Wired<?>> all() {
+            return List.of(scaling, queues, schedules, halfMessages, moves, transactions, routes);
+        }
     }
 
-    private <S> S serve(Wired<S> feature) {
-        endpoints.addAll(feature.endpoints());
-        return feature.service();
+    /**
+     * Everything through which one instance of the services can make a change.
+     *
+     * @param adopter takes the means to propose
+     * @param acceptLevel marks the data directory
+     */
+    private record Means(
+            FeatureContext node,
+            boolean dryRun,
+            ControllerTopicService topics,
+            ProducerIdService producerIds,
+            GroupService groups,
+            GroupProtocols groupProtocols,
+            SecurityServices security,
+            ClusterConfigService config,
+            Function<Function<ChangeTiering, CompletableFuture<?>>, StoreAdopter> adopter,
+            IntConsumer acceptLevel) {
+
+        <S> S service(Wired<S> feature) {
+            return dryRun ? feature.dryRun() : feature.service();
+        }
+
+        <S> BindableService endpoint(Wired<S> feature) {
+            return feature.endpoint().apply(service(feature));
+        }
     }
 
-    /** The gRPC endpoints of the features. */
-    List<BindableService> endpoints() {
-        return List.copyOf(endpoints);
+    private OfferedServices offer(Features features, Means means) {
+        FeatureContext node = means.node();
+        Authorizer authorizer = means.security().authorizer();
+        Services services = AuthorizingServices.of(
+                authorizer,
+                new ImageNames(state.images()::image),
+                new Services(
+                        produce(node),
+                        fetch(node),
+                        storageService(node),
+                        means.topics(),
+                        cluster(node),
+                        means.service(features.scaling()),
+                        means.producerIds(),
+                        means.groups(),
+                        means.groupProtocols(),
+                        means.service(features.queues()),
+                        means.service(features.schedules()),
+                        means.service(features.halfMessages()),
+                        means.service(features.moves()),
+                        means.service(features.transactions()),
+                        means.service(features.routes()),
+                        node.budgets()));
+        Operators operators = operators(means);
+        ConfigService settings = new AuthorizedConfig(authorizer, means.config());
+        List<BindableService> endpoints = new ArrayList<>(List.of(
+                new AdminEndpoint(
+                        services, operators, authorizer, runtime.threads().calls()),
+                new IssuersEndpoint(means.security().issuers()),
+                new SecurityEndpoint(means.security().admin(), quotas.tenants()::usage),
+                new GroupsEndpoint(services.groups()),
+                new ConfigEndpoint(settings, means.config()),
+                NodeLoads.wire(node, means.topics(), load::roomBytes)));
+        features.all().forEach(feature -> endpoints.add(means.endpoint(feature)));
+        return new OfferedServices(services, means.security(), operators, settings, node.hosted(), endpoints);
     }
 
-    /** What front doors are given: each call asks the authorizer. */
+    /** The real services. Each call asks the authorizer. */
     Services services() {
-        return services;
+        return real.services();
     }
 
-    /** Serves the dry runs of producing and of changing topics or groups, and rejects everything else. */
-    Services dryRunServices() {
-        return dryRunServices;
+    OfferedServices real() {
+        return real;
     }
 
-    SecurityServices security() {
-        return security.services();
+    OfferedServices dryRun() {
+        return dryRun;
     }
 
-    SecurityAdminService dryRunSecurity() {
-        return DryRunService.of(
-                SecurityAdminService.class,
-                security.dryRuns(),
-                "setMode",
-                "createUser",
-                "alterUser",
-                "setPassword",
-                "deleteUser",
-                "createToken",
-                "revokeToken",
-                "createAcls",
-                "deleteAcls",
-                "alterQuota",
-                "putTenant",
-                "deleteTenant");
+    /** The features' gRPC endpoints that serve no dry runs. */
+    List<BindableService> otherEndpoints() {
+        return List.copyOf(otherEndpoints);
     }
 
     ActivityService activity() {
@@ -315,11 +359,6 @@ final class NodeServices {
     /** Proposes to the controller's leader. */
     ControllerClient controller() {
         return controller;
-    }
-
-    /** Each call passes the authorizer. */
-    ConfigService configService() {
-        return maintenance.configService();
     }
 
     NodeQuotas quotas() {
@@ -343,49 +382,52 @@ final class NodeServices {
         return queuePeer;
     }
 
-    Operators operators() {
-        return operators(RunMode.REAL);
-    }
-
-    /** @param mode of moving leaders */
-    Operators operators(RunMode mode) {
+    private Operators operators(Means means) {
+        FeatureContext node = means.node();
         return new Operators(
                 new ReplicaAdmin(
                         state.images(),
-                        router,
+                        node.router(),
                         state.leaders(),
-                        replicas,
+                        node.replicas(),
                         state::heardLately,
                         load::diskFull,
                         config.shutdown().transferTimeout(),
-                        mode,
                         runtime.nanoClock()),
                 new PartitionRecovery(
-                        router, changes, this::controllerGroup, state.leaders(), replicas, state.images()),
-                new PartitionVerification(router, replicas, runtime.random()),
+                        node.router(),
+                        node.changes(),
+                        this::controllerGroup,
+                        state.leaders(),
+                        node.replicas(),
+                        state.images()),
+                new PartitionVerification(node.router(), node.replicas(), runtime.random()),
                 new UpgradeFinalization(
                         runtime.node(),
                         roster::voters,
                         state.images(),
-                        changes,
+                        node.changes(),
                         proposals,
                         versions,
-                        replicas,
-                        level -> {
-                            storage.directory().raiseFeatureLevel(level);
-                            state.images().accepted(level);
-                        }),
-                tiering.adopter(change ->
-                        changes.propose(proposals.changeTiering(state.images().image(), change))));
+                        node.replicas(),
+                        means.acceptLevel()),
+                means.adopter()
+                        .apply(change -> node.changes()
+                                .propose(proposals.changeTiering(state.images().image(), change))));
+    }
+
+    private void acceptLevel(int level) {
+        storage.directory().raiseFeatureLevel(level);
+        state.images().accepted(level);
     }
 
     private PartitionRecovery.Replicated controllerGroup() {
         return new PartitionRecovery.Replicated(ControllerHost.groupOf(storage.clusterId()), 0, roster.voters());
     }
 
-    private PartitionProduceService produce(RunMode mode) {
+    private PartitionProduceService produce(FeatureContext node) {
         return new PartitionProduceService(
-                router,
+                node.router(),
                 quotas.tenants(),
                 room,
                 state::stopping,
@@ -394,13 +436,12 @@ final class NodeServices {
                         state.member()::steadyMs,
                         new CronCalendar().acceptedBy(state.images()),
                         state.pauseGate()),
-                runtime.scheduler(),
-                mode);
+                runtime.scheduler());
     }
 
-    private FetchService fetch() {
+    private FetchService fetch(FeatureContext node) {
         return new PartitionFetchService(
-                router,
+                node.router(),
                 state.catchUp(),
                 state.followerReads(),
                 state.redirects(),
@@ -410,29 +451,29 @@ final class NodeServices {
                 config.cluster().requestTimeout());
     }
 
-    private StorageService storageService() {
+    private StorageService storageService(FeatureContext node) {
         return new PartitionStorageService(
-                router,
-                state.hosted(),
+                node.router(),
+                node.hosted(),
                 state.images(),
                 config.dataDir(),
                 storage.guard()::freeBytes,
                 config.cluster().requestTimeout());
     }
 
-    private ControllerTopicService topics(MetadataChanges metadata) {
+    private ControllerTopicService topics(FeatureContext node) {
         return new ControllerTopicService(
                 proposals,
-                metadata,
+                node.changes(),
                 state.images(),
-                router,
+                node.router(),
                 state.leaders(),
                 descriptions,
                 load::ofAll,
                 load::capacities);
     }
 
-    private ClusterService cluster() {
+    private ClusterService cluster(FeatureContext context) {
         return new ImageClusterService(
                 this::node,
                 roster::voters,
@@ -441,15 +482,15 @@ final class NodeServices {
                         state.images(), state.member()::latestImage, runtime.scheduler(), runtime.nanoClock()),
                 state.leaders(),
                 descriptions,
-                router,
+                context.router(),
                 state.member()::controllerLeader,
                 () -> Optional.ofNullable(state.member().mesh())
                         .map(Mesh::describe)
                         .orElse(List.of()));
     }
 
-    private BrokerReports brokerReports() {
-        return new BrokerReports(replicas, state::heardLately, load::diskFull);
+    private BrokerReports brokerReports(FeatureContext node) {
+        return new BrokerReports(node.replicas(), state::heardLately, load::diskFull);
     }
 
     private ClusterService.Node node() {
@@ -486,12 +527,11 @@ final class NodeServices {
         return groups;
     }
 
-    private GroupProtocols groupProtocols(ShardedGroupService groups, NodeQueues queues) {
-        ShareQueues shares = queues.shareQueues();
+    private GroupProtocols groupProtocols(ShardedGroupService groups, NodeQueues.Shares shares) {
         return new GroupProtocols(
-                new ShardedKafkaGroups(state.images(), groups, shares),
+                new ShardedKafkaGroups(state.images(), groups, shares.queues()),
                 new ShardedClassicGroups(groups),
-                new QueueShareGroups(groups, shares, queues.shareDelivery()));
+                new QueueShareGroups(groups, shares.queues(), shares.delivery()));
     }
 
     private ProducerIds producerIds() {

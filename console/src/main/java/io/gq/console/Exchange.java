@@ -47,6 +47,7 @@ final class Exchange implements Request {
     private final List<String> cookies = new CopyOnWriteArrayList<>();
     private volatile Caller caller;
     private volatile byte[] content = {};
+    private volatile boolean dryRun;
 
     Exchange(
             RoutingContext context,
@@ -115,6 +116,7 @@ final class Exchange implements Request {
         });
         quota.admit(body.length);
         content = body;
+        dryRun = route.kind() == Routes.Kind.CHANGE && asksForDryRun();
         if (route.method().equals("DELETE")) {
             requireNoBody();
         }
@@ -123,7 +125,7 @@ final class Exchange implements Request {
 
     @Override
     public Principal principal() {
-        return caller.principal();
+        return dryRun ? caller.principal().inDryRun() : caller.principal();
     }
 
     @Override

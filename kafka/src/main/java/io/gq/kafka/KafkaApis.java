@@ -47,7 +47,18 @@ final class KafkaApis {
         ReassignmentApis.register(apis, env);
         ElectionApi.register(apis, env);
         QuorumApi.register(apis, env);
+        apis.wrap(new ValidateOnly(dryRuns(env.forDryRuns()))::divert);
         apis.wrap(new MetadataCheck(() -> env.services().cluster().confirmMetadata(), env.workers())::guard);
+        return apis;
+    }
+
+    private static ApiRegistry dryRuns(KafkaEnvironment env) {
+        ApiRegistry apis = new ApiRegistry();
+        QuotaApis.register(apis, env.security().admin(), env.workers());
+        ClusterApis.register(apis, env);
+        TopicApis.register(apis, env);
+        ConfigApis.register(apis, env);
+        GroupApis.register(apis, env); // for the settings of groups
         return apis;
     }
 }

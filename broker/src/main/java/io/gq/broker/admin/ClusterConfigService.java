@@ -7,6 +7,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.service.ConfigService;
+import io.gq.core.service.DryRun;
 import io.gq.core.service.Principal;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Sends requests for settings to each broker that they concern. */
@@ -22,7 +24,7 @@ public final class ClusterConfigService implements ConfigService {
     private static final Change NO_CHANGE = new Change(Map.of(), Set.of(), true);
 
     private final NodeId self;
-    private final LiveConfig local;
+    private final BiFunction<String, Change, List<Setting>> local;
     private final ConfigClient peers;
     private final Supplier<Set<NodeId>> brokers;
     private final Executor executor;
@@ -30,11 +32,35 @@ public final class ClusterConfigService implements ConfigService {
     /** @param executor applies local changes, which may block */
     public ClusterConfigService(
             LiveConfig local, ConfigClient peers, Supplier<Set<NodeId>> brokers, Executor executor) {
-        this.self = local.current().nodeId();
+        this(local.current().nodeId(), local::apply, peers, brokers, executor);
+    }
+
+    private ClusterConfigService(
+            NodeId self,
+            BiFunction<String, Change, List<Setting>> local,
+            ConfigClient peers,
+            Supplier<Set<NodeId>> brokers,
+            Executor executor) {
+        this.self = self;
         this.local = local;
         this.peers = peers;
         this.brokers = brokers;
         this.executor = executor;
+    }
+
+    /** Returns an instance that can validate changes, but apply none on any broker. */
+    public ClusterConfigService dryRun() {
+        return new ClusterConfigService(
+                self,
+                (principal, change) -> {
+                    if (!change.validateOnly()) {
+                        throw DryRun.passed();
+                    }
+                    return local.apply(principal, change);
+                },
+                new ConfigClient(peers.clusterId(), peers.clients().readOnly()),
+                brokers,
+                executor);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.broker.service.Router;
-import io.gq.broker.service.RunMode;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
@@ -48,7 +47,6 @@ public final class ReplicaAdmin {
     private final Predicate<NodeId> alive;
     private final Predicate<NodeId> diskFull;
     private final Duration transferTimeout;
-    private final RunMode mode;
     private final LongSupplier nanoClock;
 
     /** @param alive whether a node was heard of lately; this node always was */
@@ -60,7 +58,6 @@ public final class ReplicaAdmin {
             Predicate<NodeId> alive,
             Predicate<NodeId> diskFull,
             Duration transferTimeout,
-            RunMode mode,
             LongSupplier nanoClock) {
         this.images = images;
         this.router = router;
@@ -69,7 +66,6 @@ public final class ReplicaAdmin {
         this.alive = alive;
         this.diskFull = diskFull;
         this.transferTimeout = transferTimeout;
-        this.mode = mode;
         this.nanoClock = nanoClock;
     }
 
@@ -147,7 +143,7 @@ public final class ReplicaAdmin {
                 .node();
         Move move = new Move(name, partition.group(), from, to);
         if (from.equals(to)) {
-            return confirmLeader(move).thenRun(mode::beforeChange);
+            return confirmLeader(move).thenRun(replicas::requireWritable); // a dry run responds as for any target
         }
         checkTarget(move);
         return transfer(move, transferTimeout);
@@ -178,13 +174,12 @@ public final class ReplicaAdmin {
                 .exceptionally(failure -> {
                     throw move.rejected(ErrorCode.BROKER_UNAVAILABLE, "is unreachable or has not opened its replica");
                 })
-                .thenRun(mode::beforeChange)
                 .thenCompose(checked -> replicas.transferLeader(move.from(), move.group(), move.to(), timeout));
     }
 
     /** Moves leaders to their preferred nodes, a few at a time; what cannot be moved is counted and left. */
     public CompletableFuture<BalanceLeadersResponse> balanceLeaders() {
-        mode.beforeChange();
+        replicas.requireWritable(); // a dry run would count every move as left
         Deque<Move> moves = new ConcurrentLinkedDeque<>();
         BalanceLeadersResponse.Builder counts = BalanceLeadersResponse.newBuilder();
         for (TopicImage topic : images.ready().topics()) {

@@ -17,10 +17,13 @@ import io.gq.coordinator.GroupCoordinator;
 import io.gq.coordinator.GroupMetrics;
 import io.gq.coordinator.TopicCatalog;
 import io.gq.coordinator.TransactionCluster;
+import io.gq.coordinator.TransactionCoordinator;
 import io.gq.core.BrokerException;
 import io.gq.core.CoordinatorTopic;
+import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.service.DryRun;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.GroupService.Offset;
 import io.gq.core.service.GroupView;
@@ -29,6 +32,7 @@ import io.gq.core.service.ScheduleService.Listed;
 import io.gq.core.service.TransactionService.Description;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.StagedOffsets;
+import io.gq.proto.v1.TransactionRecord;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -54,7 +58,8 @@ public final class ShardedGroupService implements GroupService {
 
     private final Environment env;
     private final CoordinatorTopicMaker topic;
-    private final Map<GroupId, Shard> shards = new ConcurrentHashMap<>();
+    private final Map<GroupId, Shard> shards;
+    private final boolean readOnly;
     private volatile ImageCatalog catalog;
     private volatile @Nullable TransactionCluster transactionCluster;
 
@@ -85,14 +90,32 @@ public final class ShardedGroupService implements GroupService {
             Duration barrierTimeout) {}
 
     public ShardedGroupService(Environment env) {
+        this(env, new ConcurrentHashMap<>(), false);
+    }
+
+    private ShardedGroupService(Environment env, Map<GroupId, Shard> shards, boolean readOnly) {
         this.env = env;
+        this.shards = shards;
+        this.readOnly = readOnly;
         this.topic = new CoordinatorTopicMaker(
                 env.images(), env.proposals(), env.changes()::propose, env.loads(), env.shards(), env.controllers());
         this.catalog = new ImageCatalog(env.images().image());
     }
 
+    /** Returns a view that describes groups and transactions. Instead of handing out a coordinator or creating their topic, it throws DRY_RUN_PASSED. */
+    public ShardedGroupService readOnly() {
+        return new ShardedGroupService(env, shards, true);
+    }
+
+    private void requireWritable() {
+        if (readOnly) {
+            throw DryRun.passed();
+        }
+    }
+
     /** Starts to host shards. Must be called before the first replica opens. */
     public void start(TransactionCluster cluster, LedPartitions led) {
+        requireWritable();
         transactionCluster = cluster;
         // Followers read the log too, so that they can take over quickly.
         env.hosted().onAdded(replica -> {
@@ -185,7 +208,10 @@ public final class ShardedGroupService implements GroupService {
     }
 
     private TopicImage coordinatorTopic() {
-        return env.images().ready().topic(CoordinatorTopic.NAME).orElseThrow(topic::make);
+        return env.images()
+                .ready()
+                .topic(CoordinatorTopic.NAME)
+                .orElseThrow(() -> readOnly ? DryRun.passed() : topic.make());
     }
 
     private static PartitionImage shardOf(TopicImage topic, String group) {
@@ -223,6 +249,7 @@ public final class ShardedGroupService implements GroupService {
 
     /** Returns the shards that this broker leads. One that is still loading rejects calls with a retriable code. */
     public List<GroupCoordinator> leading() {
+        requireWritable();
         return shards.values().stream()
                 .filter(shard -> shard.replica().leadsReady())
                 .map(Shard::coordinator)
@@ -234,6 +261,7 @@ public final class ShardedGroupService implements GroupService {
 
     /** Unlike {@link #leading}, leaves out the shards that are still loading. */
     public List<Coordinated> coordinated() {
+        requireWritable();
         List<Coordinated> found = new ArrayList<>();
         shards.forEach((id, shard) ->
                 shard.coordinatedTerm().ifPresent(term -> found.add(new Coordinated(id, term, shard.coordinator()))));
@@ -252,7 +280,26 @@ public final class ShardedGroupService implements GroupService {
         return led(group).coordinator();
     }
 
+    /** Completes with what {@link TransactionCoordinator#describe} returns. */
+    public CompletableFuture<TransactionRecord> describeTransaction(String id) {
+        if (lacksCoordinators()) {
+            throw new BrokerException(ErrorCode.UNKNOWN_TRANSACTIONAL_ID, "Transactional id '" + id + "' is unknown.");
+        }
+        return find(id).coordinator().transactions().describe(id);
+    }
+
+    /** A view cannot create their topic, so it knows no group and no transaction without one. */
+    private boolean lacksCoordinators() {
+        return readOnly && env.images().current().topic(CoordinatorTopic.NAME).isEmpty();
+    }
+
     private Shard led(String group) {
+        Shard shard = find(group);
+        requireWritable();
+        return shard;
+    }
+
+    private Shard find(String group) {
         TopicImage made = coordinatorTopic();
         PartitionImage partition = shardOf(made, group);
         Shard shard = shards.get(partition.group());
@@ -285,7 +332,14 @@ public final class ShardedGroupService implements GroupService {
 
     @Override
     public CompletableFuture<Description> describe(Principal principal, String group) {
-        return at(group, coordinator -> coordinator.describe(group));
+        if (lacksCoordinators()) {
+            throw new BrokerException(ErrorCode.UNKNOWN_GROUP, "Group '" + group + "' does not exist.");
+        }
+        try {
+            return find(group).call(coordinator -> coordinator.describe(group));
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
-import io.gq.broker.service.RunMode;
 import io.gq.broker.service.TenantStorage;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.TopicConfig;
@@ -31,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Routes requests about half messages to the partitions that this broker leads. */
 final class PartitionHalfMessageService implements HalfMessageService {
@@ -56,11 +56,9 @@ final class PartitionHalfMessageService implements HalfMessageService {
             Executor reads) {}
 
     private final Environment env;
-    private final RunMode mode;
 
-    PartitionHalfMessageService(Environment env, RunMode mode) {
+    PartitionHalfMessageService(Environment env) {
         this.env = env;
-        this.mode = mode;
     }
 
     @Override
@@ -98,20 +96,18 @@ final class PartitionHalfMessageService implements HalfMessageService {
     public CompletableFuture<Long> commit(Principal principal, Target target) {
         HostedPartition replica = leader(env.router().expected(principal, target.topic()), target.partition());
         env.room().check(topic(target.topic()), target.partition());
-        mode.beforeChange();
         return call(replica, leader -> leader.commit(target.id()));
     }
 
     @Override
     public CompletableFuture<Void> rollback(Principal principal, Target target) {
         HostedPartition replica = leader(env.router().expected(principal, target.topic()), target.partition());
-        return call(replica, leader -> {
+        return onReads(replica, () -> {
             // The rollback of an unknown id also appends a marker, and no prepare has paid for that.
-            if (!leader.knows(target.id())) {
+            if (!replica.knows(target.id())) {
                 env.tenants().checkReserve(replica.name().topic());
             }
-            mode.beforeChange();
-            return leader.rollback(target.id());
+            return replica.halfMessages().rollback(target.id());
         });
     }
 
@@ -123,7 +119,6 @@ final class PartitionHalfMessageService implements HalfMessageService {
     @Override
     public CompletableFuture<Void> recheck(Principal principal, Target target) {
         HostedPartition replica = leader(target.topic(), target.partition());
-        mode.beforeChange();
         return call(replica, leader -> leader.recheck(target.id()));
     }
 
@@ -153,11 +148,15 @@ final class PartitionHalfMessageService implements HalfMessageService {
 
     private <T> CompletableFuture<T> call(
             HostedPartition replica, Function<HalfMessageLeader, CompletableFuture<T>> request) {
-        return CompletableFuture.completedFuture(replica.halfMessages())
+        return onReads(replica, () -> request.apply(replica.halfMessages()));
+    }
+
+    private <T> CompletableFuture<T> onReads(HostedPartition replica, Supplier<CompletableFuture<T>> request) {
+        return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(
-                        leader -> {
+                        started -> {
                             try {
-                                return request.apply(leader);
+                                return started.get();
                             } catch (RuntimeException e) {
                                 throw replica.readFailure(e);
                             }

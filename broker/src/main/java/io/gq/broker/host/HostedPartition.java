@@ -1,6 +1,7 @@
 package io.gq.broker.host;
 
 import io.gq.broker.scrub.ScrubTarget;
+import io.gq.broker.wire.ReadOnly;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -8,12 +9,15 @@ import io.gq.core.NotLeaderException;
 import io.gq.core.QueueId;
 import io.gq.core.TopicPartition;
 import io.gq.core.activity.RetentionHold;
+import io.gq.core.half.HalfMessageId;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Outcome;
+import io.gq.core.service.DryRun;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.content.IdMaintenance;
+import io.gq.partition.leader.delay.DelayReader;
 import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.leader.half.HalfMessageLeader;
 import io.gq.partition.leader.load.LoadProposer;
@@ -30,6 +34,7 @@ import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.PartitionView;
 import io.gq.partition.machine.TieredLog;
 import io.gq.partition.machine.config.PartitionConfig;
+import io.gq.partition.state.half.HalfState;
 import io.gq.partition.state.producer.ProducerState;
 import io.gq.partition.state.transaction.TransactionTable;
 import io.gq.raft.GroupReplica;
@@ -40,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAccumulator;
+import org.jspecify.annotations.Nullable;
 
 /** A replica of a partition that is open on this node, with everything that serves it. Safe for use by many threads. */
 public final class HostedPartition implements ScrubTarget, CompactionDuty.Target {
@@ -47,21 +53,27 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     private static final long APPLIED_ANEW_MAX = 50_000;
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(30);
 
+    /** Everything through which the replica can be changed. A {@linkplain #readOnly view} has none. */
+    private record Writers(
+            PartitionStateMachine machine,
+            PartitionAppender appender,
+            RetentionProposer retention,
+            CompactionProposer compaction,
+            DelayedDispatcher deliveries,
+            HalfMessageLeader halfMessages,
+            RouteLedger routes,
+            IdMaintenance ids,
+            LoadProposer loads) {}
+
     private final GroupId id;
     private final TopicPartition name;
     private final GroupReplica group;
     private final PartitionStateMachine machine;
-    private final PartitionAppender appender;
-    private final RetentionProposer retention;
-    private final CompactionProposer compaction;
-    private final DelayedDispatcher deliveries;
-    private final HalfMessageLeader halfMessages;
-    private final RouteLedger routes;
-    private final IdMaintenance ids;
-    private final LoadProposer loads;
+    private final @Nullable Writers writers;
+    private final DelayReader delays;
     private final CommitWaiters waiters;
-    private final ReplicaTraffic traffic = new ReplicaTraffic();
-    private final ReplicaSync sync = new ReplicaSync();
+    private final ReplicaTraffic traffic;
+    private final ReplicaSync sync;
     private volatile Runnable changed = () -> {};
     private volatile Runnable unwatch = () -> {};
     private volatile boolean serving;
@@ -86,15 +98,53 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         this.name = name;
         this.group = group;
         this.machine = machine;
-        this.appender = appender;
-        this.retention = retention;
-        this.compaction = compaction;
-        this.deliveries = deliveries;
-        this.halfMessages = halfMessages;
-        this.routes = routes;
-        this.ids = new IdMaintenance(machine, group);
-        this.loads = loads;
+        this.writers = new Writers(
+                machine,
+                appender,
+                retention,
+                compaction,
+                deliveries,
+                halfMessages,
+                routes,
+                new IdMaintenance(machine, group),
+                loads);
+        this.delays = deliveries;
         this.waiters = waiters;
+        this.traffic = new ReplicaTraffic();
+        this.sync = new ReplicaSync();
+    }
+
+    private HostedPartition(HostedPartition real) {
+        id = real.id;
+        name = real.name;
+        group = readOnly(real.group);
+        machine = real.machine;
+        writers = null;
+        delays = real.delays;
+        waiters = real.waiters;
+        traffic = real.traffic;
+        sync = real.sync;
+        serving = real.serving;
+        closed = real.closed;
+        settingsConfirmed = real.settingsConfirmed;
+        tieringFailure = real.tieringFailure;
+    }
+
+    /** Returns a view for one dry run, in which every way to change the replica throws DRY_RUN_PASSED. */
+    public HostedPartition readOnly() {
+        return new HostedPartition(this);
+    }
+
+    /** The same for the replica of any group. */
+    public static GroupReplica readOnly(GroupReplica group) {
+        return ReadOnly.of(GroupReplica.class, group, "id", "leadership", "readBarrier", "condemned");
+    }
+
+    private Writers writers() {
+        if (writers == null) {
+            throw DryRun.passed();
+        }
+        return writers;
     }
 
     @Override
@@ -121,12 +171,12 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     @Override
     public LogScrub scrub() {
-        return machine.scrub();
+        return writers().machine().scrub();
     }
 
     @Override
     public LogCleaner cleaner() {
-        return machine.cleaner();
+        return writers().machine().cleaner();
     }
 
     @Override
@@ -145,7 +195,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     }
 
     public PartitionAppender appender() {
-        return appender;
+        return writers().appender();
     }
 
     public TransactionTable transactions() {
@@ -214,7 +264,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     public PartitionExport export() {
         checkServing();
-        return machine.export();
+        return writers().machine().export();
     }
 
     /** The error to report for a failed read. A replica that was closed meanwhile, as after a move, sends the client elsewhere. */
@@ -227,32 +277,41 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     }
 
     RetentionProposer retention() {
-        return retention;
+        return writers().retention();
     }
 
     CompactionProposer compaction() {
-        return compaction;
+        return writers().compaction();
     }
 
     IdMaintenance ids() {
-        return ids;
+        return writers().ids();
     }
 
     /** Gives delayed records to readers when they are due. */
     public DelayedDispatcher deliveries() {
-        return deliveries;
+        return writers().deliveries();
+    }
+
+    public DelayReader delays() {
+        return delays;
+    }
+
+    /** Whether the id has been prepared or decided. May read the disk. */
+    public boolean knows(HalfMessageId halfMessage) {
+        return machine.halfMessages().state(halfMessage).phase() != HalfState.Phase.UNKNOWN;
     }
 
     public LoadProposer loads() {
-        return loads;
+        return writers().loads();
     }
 
     public RouteLedger routes() {
-        return routes;
+        return writers().routes();
     }
 
     public HalfMessageLeader halfMessages() {
-        return halfMessages;
+        return writers().halfMessages();
     }
 
     /** The first offset that a deletion must keep. */
@@ -271,12 +330,12 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     /** The leader's side of a queue over this partition, for the term that this replica leads. */
     public QueueLeader queue(QueueId id, int partitions, QueuePolicy policy, QueueLeader.Outside outside) {
-        return new QueueLeader(id, name.partition(), partitions, machine, group, appender, policy, outside);
+        return new QueueLeader(id, name.partition(), partitions, machine, group, appender(), policy, outside);
     }
 
     /** The leader's side of tiered storage, for the term that this replica leads. */
     public TierLeader tiering(long term, TierLeader.Outside outside, Runnable wake) {
-        return new TierLeader(LeaderContext.untimed(machine, group), term, outside, deliveries::relocateBelow, wake);
+        return new TierLeader(LeaderContext.untimed(machine, group), term, outside, deliveries()::relocateBelow, wake);
     }
 
     /** Whether the topic is tiered now. One that no longer is may still have objects. */
@@ -285,7 +344,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     }
 
     public TieredLog tiers() {
-        return machine.tiers();
+        return writers().machine().tiers();
     }
 
     /** The first committed offset that cannot be evicted, and what needs it. A queue or route that reads evicted records holds none. */
@@ -346,18 +405,18 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     /** Proposes that records below the offset go, whatever their age. */
     public CompletableFuture<Outcome> trimTo(long offset) {
-        return retention.trimTo(offset);
+        return retention().trimTo(offset);
     }
 
     /** Like {@link #trimTo}, but rejected if a queue or a delayed delivery needs one of the records. */
     public CompletableFuture<Outcome> deleteRecords(long offset) {
-        return retention.deleteRecords(offset);
+        return retention().deleteRecords(offset);
     }
 
     /** The replica is closing: nothing more is appended, and long polls look once more. */
     public void close() {
         closed = true;
-        appender.close();
+        appender().close();
         waiters.wake();
         unwatch.run();
         changed.run();
@@ -366,10 +425,10 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     /** Applies the topic's settings as of a metadata version. Calls must not overlap. */
     void reconfigure(PartitionConfig config, long metadataVersion) {
         PartitionConfig before = machine.config();
-        machine.reconfigure(config, metadataVersion);
+        writers().machine().reconfigure(config, metadataVersion);
         if (!config.retention().equals(before.retention())
                 || !Objects.equals(config.compaction(), before.compaction())) {
-            retention.logConfigVersion();
+            retention().logConfigVersion();
         }
         if (!config.equals(before)) {
             changed.run();

@@ -12,8 +12,23 @@ import java.util.function.Consumer;
 /** The replicas open on this node. Safe for use by many threads. */
 public final class HostedPartitions {
 
-    private final ConcurrentHashMap<GroupId, HostedPartition> partitions = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<GroupId, HostedPartition> partitions;
     private final List<Consumer<HostedPartition>> listeners = new CopyOnWriteArrayList<>();
+    private final boolean readOnly;
+
+    public HostedPartitions() {
+        this(new ConcurrentHashMap<>(), false);
+    }
+
+    private HostedPartitions(ConcurrentHashMap<GroupId, HostedPartition> partitions, boolean readOnly) {
+        this.partitions = partitions;
+        this.readOnly = readOnly;
+    }
+
+    /** Returns a view that finds only {@linkplain HostedPartition#readOnly() read-only} replicas, and calls no listener. */
+    public HostedPartitions readOnly() {
+        return new HostedPartitions(partitions, true);
+    }
 
     /** Calls a quick listener with each replica that is added from now on. */
     public void onAdded(Consumer<HostedPartition> listener) {
@@ -21,11 +36,16 @@ public final class HostedPartitions {
     }
 
     public Optional<HostedPartition> find(GroupId group) {
-        return Optional.ofNullable(partitions.get(group));
+        Optional<HostedPartition> found = Optional.ofNullable(partitions.get(group));
+        return readOnly ? found.map(replica -> replica.readOnly()) : found;
     }
 
     public Collection<HostedPartition> all() {
-        return partitions.values();
+        return readOnly
+                ? partitions.values().stream()
+                        .map(replica -> replica.readOnly())
+                        .toList()
+                : partitions.values();
     }
 
     /** Bytes of record batches that they hold. */

@@ -86,6 +86,7 @@ public final class ForwardingClient implements Peers, AutoCloseable {
                 .addAllExpected(principal.origin().expected().stream()
                         .map(Identity::encode)
                         .toList())
+                .setDryRun(principal.origin().dryRun())
                 .setCall(call)
                 .setArgument(ByteString.copyFrom(argument))
                 .build();

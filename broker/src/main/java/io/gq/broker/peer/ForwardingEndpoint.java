@@ -20,16 +20,16 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** Runs the REST API calls that other brokers forward, as the principal whom they authenticated. */
 public final class ForwardingEndpoint extends ForwardingGrpc.ForwardingImplBase {
 
     private final ImageHolder images;
-    private final Supplier<Cluster> api;
+    private final Function<Principal, Cluster> api;
     private final Executor workers;
 
-    public ForwardingEndpoint(ImageHolder images, Supplier<Cluster> api, Executor workers) {
+    public ForwardingEndpoint(ImageHolder images, Function<Principal, Cluster> api, Executor workers) {
         this.images = images;
         this.api = api;
         this.workers = workers;
@@ -57,8 +57,9 @@ public final class ForwardingEndpoint extends ForwardingGrpc.ForwardingImplBase 
             throw new BrokerException(
                     ErrorCode.CLUSTER_MISMATCH, "The call was forwarded by a broker of another cluster.");
         }
-        return api.get()
-                .serve(caller(request), request.getCall(), request.getArgument().toByteArray(), abandoned);
+        Principal caller = caller(request);
+        return api.apply(caller)
+                .serve(caller, request.getCall(), request.getArgument().toByteArray(), abandoned);
     }
 
     private static Principal caller(ForwardRequest request) {
@@ -69,7 +70,11 @@ public final class ForwardingEndpoint extends ForwardingGrpc.ForwardingImplBase 
                                 ? LoginMethod.NONE
                                 : LoginMethod.valueOf(request.getLoginMethod()),
                         request.getTokenId(),
-                        new Origin(request.getListener(), request.getAddress(), request.getEncrypted()),
+                        new Origin(
+                                request.getListener(),
+                                request.getAddress(),
+                                request.getEncrypted(),
+                                request.getDryRun()),
                         request.getRolesList())
                 .expecting(
                         request.getExpectedList().stream().map(Identity::decode).toList());

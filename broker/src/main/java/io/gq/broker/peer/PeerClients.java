@@ -4,6 +4,7 @@ import io.gq.broker.metadata.PeerTable;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.service.DryRun;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.PeerGrpc;
 import io.grpc.CallOptions;
@@ -27,15 +28,39 @@ public final class PeerClients implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final Connector connector;
     private final PeerRejections rejections;
-    private final ConcurrentHashMap<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Endpoint, ManagedChannel> channels;
+    private final boolean readOnly;
     private final ConcurrentHashMap<Endpoint, Long> triedAtNanos = new ConcurrentHashMap<>();
     private final List<PeerClients> siblings = new CopyOnWriteArrayList<>();
 
     public PeerClients(PeerTable peers, LongSupplier nanoClock, Connector connector) {
+        this(peers, nanoClock, connector, new ConcurrentHashMap<>(), false);
+    }
+
+    private PeerClients(
+            PeerTable peers,
+            LongSupplier nanoClock,
+            Connector connector,
+            ConcurrentHashMap<Endpoint, ManagedChannel> channels,
+            boolean readOnly) {
+        this.channels = channels;
+        this.readOnly = readOnly;
         this.peers = peers;
         this.nanoClock = nanoClock;
         this.connector = connector;
         this.rejections = new PeerRejections(nanoClock);
+    }
+
+    /** Returns a view of the same connections that sends only {@link PeerReads}. Any other call fails with DRY_RUN_PASSED. */
+    public PeerClients readOnly() {
+        return new PeerClients(peers, nanoClock, connector, channels, true);
+    }
+
+    /** @throws BrokerException DRY_RUN_PASSED if this is a {@linkplain #readOnly view} */
+    void requireWritable() {
+        if (readOnly) {
+            throw DryRun.passed();
+        }
     }
 
     public PeerRejections rejections() {
@@ -44,6 +69,9 @@ public final class PeerClients implements AutoCloseable {
 
     /** Returns clients with connections of their own, for calls so numerous that they could delay heartbeats. They close with these. */
     public PeerClients separate() {
+        if (readOnly) {
+            return this;
+        }
         PeerClients sibling = new PeerClients(peers, nanoClock, connector);
         siblings.add(sibling);
         return sibling;
@@ -56,7 +84,7 @@ public final class PeerClients implements AutoCloseable {
 
     <Q, R> CompletableFuture<R> call(NodeId node, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
         try {
-            return UnaryAnswer.of(channel(endpoint(node)).newCall(method, options), request);
+            return send(endpoint(node), method, request, options);
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -64,7 +92,14 @@ public final class PeerClients implements AutoCloseable {
 
     /** Makes one unary call to a broker of which only the address is known. */
     <Q, R> CompletableFuture<R> call(Endpoint endpoint, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
-        return UnaryAnswer.of(channel(endpoint).newCall(method, within(timeoutMs)), request);
+        return send(endpoint, method, request, within(timeoutMs));
+    }
+
+    private <Q, R> CompletableFuture<R> send(
+            Endpoint endpoint, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
+        return readOnly && !PeerReads.includes(method, request)
+                ? CompletableFuture.failedFuture(DryRun.passed())
+                : UnaryAnswer.of(channel(endpoint).newCall(method, options), request);
     }
 
     CallOptions within(long timeoutMs) {
@@ -72,6 +107,7 @@ public final class PeerClients implements AutoCloseable {
     }
 
     public PeerGrpc.PeerBlockingStub blocking(NodeId node, long timeoutMs) {
+        requireWritable();
         return PeerGrpc.newBlockingStub(channel(endpoint(node))).withDeadline(connector.deadline(timeoutMs));
     }
 

@@ -46,6 +46,11 @@ public final class ReplicaClient implements MemberChanges {
         this.clients = clients;
     }
 
+    /** @throws io.gq.core.BrokerException DRY_RUN_PASSED if this client can only read */
+    public void requireWritable() {
+        clients.requireWritable();
+    }
+
     /** Exceptionally a BrokerException; so for every call. */
     public CompletableFuture<ReplicaStatus> describe(NodeId node, GroupId group, boolean withDigest) {
         DescribeReplicaRequest request = DescribeReplicaRequest.newBuilder()

@@ -45,7 +45,7 @@ final class JobSearch {
             if (query.fromOffsets().isEmpty() || query.fromOffsets().containsKey(partition)) {
                 partitions.add(partition);
                 long from = query.fromOffsets().getOrDefault(partition, isDescending() ? Long.MAX_VALUE : 0);
-                JobLookup lookup = led.leader().jobs();
+                JobLookup lookup = led.reader().jobs();
                 OptionalLong next = query.ids().isEmpty() ? list(lookup, from) : find(lookup, from);
                 next.ifPresent(offset -> nextOffsets.put(partition, offset));
             }

@@ -4,7 +4,6 @@ import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.service.ConfirmedLeaders;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
-import io.gq.broker.service.RunMode;
 import io.gq.broker.service.TenantStorage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.QueueImage;
@@ -26,6 +25,7 @@ import io.gq.core.service.QueueService.NewQueue;
 import io.gq.core.service.QueueService.Worker;
 import io.gq.core.service.WorkStream;
 import io.gq.core.time.Scheduler;
+import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.state.queue.Lease;
 import io.gq.partition.tier.NotLocalException;
 import java.time.Duration;
@@ -60,13 +60,11 @@ final class LeaderQueueService implements QueueService {
     private final QueueAdmin admin;
     private final LedQueues queues;
     private final WorkerRegistry workers;
-    private final RunMode mode;
 
-    LeaderQueueService(Environment env, QueueAdmin admin, LedQueues queues, RunMode mode) {
+    LeaderQueueService(Environment env, QueueAdmin admin, LedQueues queues) {
         this.env = env;
         this.admin = admin;
         this.queues = queues;
-        this.mode = mode;
         this.workers = new WorkerRegistry(env.nanoTime());
     }
 
@@ -195,15 +193,14 @@ final class LeaderQueueService implements QueueService {
             Principal principal, String queue, List<Settlement> settlements) {
         QueueImage image = queues.require(queue).queue();
         principal.requireExpected(image.identity());
-        mode.beforeChange();
         return new SettleCall(queues, image, settlements, false).start();
     }
 
     @Override
     public CompletableFuture<List<QueueDepth>> depth(Principal principal, String queue) {
         return read(queues.serving(id(queue)), local -> {
-            local.forEach(led -> led.leader().refreshOldest());
-            return local.stream().map(led -> led.leader().depth()).toList();
+            local.forEach(led -> led.reader().refreshOldest());
+            return local.stream().map(led -> led.reader().depth()).toList();
         });
     }
 
@@ -240,7 +237,6 @@ final class LeaderQueueService implements QueueService {
         QueueChecks.feature(env.images(), Feature.STORED_TABLES, "purging a queue");
         LedQueue led = serving(queue, partition);
         principal.requireExpected(led.queue().identity());
-        mode.beforeChange();
 
         if (!led.queue().policy().jobs()) {
             return led.leader().purge();
@@ -254,13 +250,11 @@ final class LeaderQueueService implements QueueService {
     public CompletableFuture<Long> cancelCompletions(Principal principal, String queue, int partition) {
         LedQueue led = serving(queue, partition);
         principal.requireExpected(led.queue().identity());
-        mode.beforeChange();
-
+        QueueLeader leader = led.leader();
         if (!led.queue().policy().jobs()) {
             return CompletableFuture.completedFuture(0L);
         }
-        return led.leader()
-                .confirm()
+        return leader.confirm()
                 .thenComposeAsync(
                         leads -> led.replica().deliveries().completions().cancelAll(), env.reads());
     }
@@ -293,8 +287,7 @@ final class LeaderQueueService implements QueueService {
             env.tenants().checkRoom(led.topic().name());
             env.room().check(led.topic(), led.partition());
         }
-        mode.beforeChange();
-        return led.letters().scan(scan);
+        return led.scan(scan);
     }
 
     private QueueId id(String queue) {
@@ -308,7 +301,7 @@ final class LeaderQueueService implements QueueService {
     }
 
     private <T> CompletableFuture<T> read(List<LedQueue> local, Function<List<LedQueue>, T> reader) {
-        return ConfirmedLeaders.of(local, led -> led.leader().confirm())
+        return ConfirmedLeaders.of(local, led -> led.reader().confirm())
                 .thenCompose(confirmed -> NotLocalException.retrying(() -> reader.apply(confirmed), env.reads()));
     }
 }

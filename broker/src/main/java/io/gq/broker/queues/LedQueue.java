@@ -8,12 +8,17 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImage.PlacedQueue;
 import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
+import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
+import io.gq.core.service.DryRun;
 import io.gq.partition.leader.delay.CompletionJobs;
 import io.gq.partition.leader.queue.QueueLeader;
+import io.gq.partition.leader.queue.QueueReader;
 import io.gq.proto.v1.QueueProgress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,11 +27,14 @@ final class LedQueue {
 
     private static final Logger LOG = LoggerFactory.getLogger(LedQueue.class);
 
+    /** A {@linkplain #readOnly view} has none. */
+    private record Writers(QueueLeader leader, DeadLetters letters, SharedLimits limits) {}
+
     private final HostedPartition replica;
     private final long term;
-    private final QueueLeader leader;
-    private final DeadLetters letters;
-    private final SharedLimits limits;
+    private final QueueReader reader;
+    private final Function<LetterScan, CompletableFuture<LetterScan.Page>> scans;
+    private final @Nullable Writers writers;
     private final AtomicBoolean opening = new AtomicBoolean();
     private volatile PlacedQueue placed;
     private volatile boolean slow;
@@ -43,9 +51,38 @@ final class LedQueue {
         this.placed = placed;
         this.replica = replica;
         this.term = term;
-        this.leader = leader;
-        this.letters = letters;
-        this.limits = limits;
+        this.reader = leader;
+        this.scans = letters::scan;
+        this.writers = new Writers(leader, letters, limits);
+    }
+
+    private LedQueue(LedQueue real) {
+        placed = real.placed;
+        replica = real.replica.readOnly();
+        term = real.term;
+        reader = real.reader;
+        scans = real.letters()::preview;
+        writers = null;
+    }
+
+    /** Returns a view for one dry run, in which every way to change the queue throws DRY_RUN_PASSED. */
+    LedQueue readOnly() {
+        return new LedQueue(this);
+    }
+
+    private Writers writers() {
+        if (writers == null) {
+            throw DryRun.passed();
+        }
+        return writers;
+    }
+
+    QueueReader reader() {
+        return reader;
+    }
+
+    CompletableFuture<LetterScan.Page> scan(LetterScan scan) {
+        return scans.apply(scan);
     }
 
     QueueImage queue() {
@@ -61,15 +98,15 @@ final class LedQueue {
     }
 
     QueueLeader leader() {
-        return leader;
+        return writers().leader();
     }
 
     DeadLetters letters() {
-        return letters;
+        return writers().letters();
     }
 
     SharedLimits limits() {
-        return limits;
+        return writers().limits();
     }
 
     int partition() {
@@ -81,24 +118,25 @@ final class LedQueue {
     }
 
     boolean serving() {
-        return leads() && leader.opened();
+        return leads() && leader().opened();
     }
 
     /** Applies new metadata. */
     void configure(PlacedQueue current, ClusterImage image) {
-        limits.configure(current);
-        leader.readUncommitted(image.groupSettings(current.queue().shareGroup()).readsUncommitted());
+        limits().configure(current);
+        leader().readUncommitted(
+                        image.groupSettings(current.queue().shareGroup()).readsUncommitted());
         int partitions = current.topic().partitions().size();
         if (!current.queue().equals(queue())
                 || partitions != topic().partitions().size()) {
-            leader.policy(current.queue().policy(), partitions);
+            leader().policy(current.queue().policy(), partitions);
         }
         placed = current;
     }
 
     /** Opens the queue if necessary. Returns true the first time that it is open. */
     boolean open(ClusterImage image) {
-        if (leader.opened()) {
+        if (leader().opened()) {
             boolean first = !announced;
             announced = true;
             return first;
@@ -111,17 +149,17 @@ final class LedQueue {
     }
 
     private CompletableFuture<Void> openAtOffset(ClusterImage image) {
-        long start = queue().startOffset(partition(), replica.view().logStartOffset(), leader.endOffset());
+        long start = queue().startOffset(partition(), replica.view().logStartOffset(), leader().endOffset());
         // A queue that skips the topic's jobs must not complete their batches, for which it would count nothing.
         CompletableFuture<Long> cancelled = queue().policy().jobs() && !queue().fromStart()
                 ? CompletableFuture.completedFuture(replica.deliveries().completions())
                         .thenCompose(CompletionJobs::cancelAll)
                 : CompletableFuture.completedFuture(0L);
-        return cancelled.thenCompose(count -> leader.open(start, image.version()));
+        return cancelled.thenCompose(count -> leader().open(start, image.version()));
     }
 
     private CompletableFuture<Void> openRange(ClusterImage image) {
-        return leader.openRange(partition() >= queue().firstPartitions(), image.version())
+        return leader().openRange(partition() >= queue().firstPartitions(), image.version())
                 .whenComplete((done, failure) -> {
                     if (failure != null && leads() && !warned) {
                         warned = true;
@@ -136,21 +174,21 @@ final class LedQueue {
 
     /** May read the disk. */
     QueueProgress progress() {
-        QueueDepth depth = leader.depth();
+        QueueDepth depth = leader().depth();
         return QueueProgress.newBuilder()
                 .setPartition(partition())
-                .setFirstUnsettled(leader.firstUnsettled())
+                .setFirstUnsettled(leader().firstUnsettled())
                 .setUnsettledRecords(depth.ready() + depth.leased() + depth.waiting())
                 .build();
     }
 
     /** Whether only a new entry can give the queue work. That includes the entry that opens it. */
     boolean quiet() {
-        return leader.isIdle();
+        return leader().isIdle();
     }
 
     boolean idle() {
-        return leader.opened() && quiet();
+        return leader().opened() && quiet();
     }
 
     /** Whether the next tick comes soon enough to commit a deferred acknowledgement. */
@@ -161,15 +199,15 @@ final class LedQueue {
     void tick(boolean idle) {
         slow = idle;
         if (serving()) {
-            leader.tick();
-            limits.tick();
-            letters.tick();
+            leader().tick();
+            limits().tick();
+            letters().tick();
         }
     }
 
     void close() {
-        limits.close();
-        letters.close();
-        leader.close();
+        limits().close();
+        letters().close();
+        leader().close();
     }
 }

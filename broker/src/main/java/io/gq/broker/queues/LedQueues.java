@@ -17,6 +17,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.QueueId;
 import io.gq.core.queue.QueueDepth;
+import io.gq.core.service.DryRun;
 import io.gq.partition.leader.queue.QueueLeader;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +32,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the queues in the partitions that this broker leads, which their {@link QueueDuty duties} register here. Thread-safe. */
 final class LedQueues {
@@ -55,13 +57,14 @@ final class LedQueues {
 
     private final Environment env;
     private final Standstills standstills;
-    private final Map<QueueId, Partitions> queues = new ConcurrentHashMap<>();
-    private final Duties<QueueDuty> duties;
+    private final Map<QueueId, Partitions> queues;
+    private final @Nullable Duties<QueueDuty> duties;
     private volatile Catalog catalog = new Catalog(ClusterImage.EMPTY, Map.of());
 
     /** Must be created before the first replica opens. */
     LedQueues(Environment env, LedPartitions led) {
         this.env = env;
+        this.queues = new ConcurrentHashMap<>();
         this.standstills = new Standstills(env.leaders(), env.outside().nanoTime(), env.startedNs());
         this.duties = led.add("queues", (replica, term) -> new QueueDuty(this, env, replica, term));
         env.leaders().onChange(this::observeLeaders);
@@ -69,6 +72,22 @@ final class LedQueues {
             observeLeaders();
             forgetDeleted();
         });
+    }
+
+    private LedQueues(LedQueues real) {
+        env = real.env;
+        standstills = real.standstills;
+        queues = real.queues;
+        duties = null;
+    }
+
+    /** Returns a view that runs no duties, and finds only {@linkplain LedQueue#readOnly read-only} queues. */
+    LedQueues readOnly() {
+        return new LedQueues(this);
+    }
+
+    private LedQueue shown(LedQueue led) {
+        return duties == null ? led.readOnly() : led;
     }
 
     /** The depths of the partitions that are led here, by queue name and partition. */
@@ -92,7 +111,10 @@ final class LedQueues {
         Partitions partitions = queues.get(queue);
         return partitions == null
                 ? List.of()
-                : partitions.led().values().stream().filter(LedQueue::serving).toList();
+                : partitions.led().values().stream()
+                        .filter(LedQueue::serving)
+                        .map(this::shown)
+                        .toList();
     }
 
     /** @throws BrokerException NOT_LEADER unless the partition is led here and has opened the queue */
@@ -104,7 +126,7 @@ final class LedQueues {
                     ErrorCode.NOT_LEADER,
                     "This broker does not lead partition " + partition + " of queue '" + queue.name() + "'.");
         }
-        return led;
+        return shown(led);
     }
 
     /** Counts lease calls per queue; with a shared count, a worker that alternates between queues could always start at the same partition. */
@@ -121,6 +143,9 @@ final class LedQueues {
 
     /** Applies the current metadata of one queue, and completes with the partitions that serve it. */
     CompletableFuture<List<LedQueue>> sync(String name) {
+        if (duties == null) {
+            throw DryRun.passed();
+        }
         PlacedQueue placed = catalog().queues().get(name);
         return placed == null
                 ? CompletableFuture.completedFuture(List.of())

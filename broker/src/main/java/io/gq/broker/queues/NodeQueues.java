@@ -1,6 +1,5 @@
 package io.gq.broker.queues;
 
-import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.letters.DeadLetters;
 import io.gq.broker.limits.SharedLimits;
@@ -11,39 +10,31 @@ import io.gq.broker.node.NodeThreads;
 import io.gq.broker.node.Wired;
 import io.gq.broker.peer.QueuePeer;
 import io.gq.broker.peer.QueuePeerClient;
-import io.gq.broker.service.DryRunService;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicService;
 import io.gq.partition.leader.queue.QueueLeader;
-import io.gq.proto.v1.QueuesGrpc;
 
 /** Assembles a node's queue services. */
 public final class NodeQueues {
 
     private final FeatureContext node;
-    private final ClusterLetterTopic.Cluster cluster;
+    private final QueueMetrics metrics;
     private final LedQueues queues;
-    private final QueueSync sync;
-    private final LeaderQueueService.Environment env;
-    private final LeaderQueueService service;
+    private final Instance real;
+    private final Instance dryRun;
+
+    private record Instance(ClusterLetterTopic.Cluster cluster, LeaderQueueService service) {}
 
     /** Starts to lead queues. */
-    public NodeQueues(FeatureContext node, QueuePeerClient peers, TopicService topics, TopicService authorizedTopics) {
+    public NodeQueues(
+            FeatureContext node, TopicService topics, TopicService authorizedTopics, TopicService dryRunTopics) {
         this.node = node;
         BrokerRuntime runtime = node.runtime();
         NodeState state = node.state();
-        cluster = new ClusterLetterTopic.Cluster(
-                state.images(),
-                state.leaders(),
-                peers,
-                node.proposals(),
-                node.changes(),
-                topics,
-                node.requestTimeout(),
-                runtime.threads().waits());
+        ClusterLetterTopic.Cluster cluster = cluster(node, topics);
         NodeThreads threads = runtime.threads();
-        QueueMetrics metrics = new QueueMeters(runtime.metrics());
+        metrics = new QueueMeters(runtime.metrics());
         QueueLeader.Outside outside = new QueueLeader.Outside(
                 state.clock(),
                 runtime.nanoClock(),
@@ -70,69 +61,78 @@ public final class NodeQueues {
                         runtime.startedNs(),
                         metrics),
                 state.led());
-        BatchCensus census = new BatchCensus(state.leaders(), peers);
+        BatchCensus census = new BatchCensus(state.leaders(), cluster.peers());
         var unused = state.led().add("batches", (replica, term) -> new BatchDuty(queues, census, outside, replica));
         QueueMeters.register(runtime.metrics(), queues::depths);
         state.flows().add(() -> QueueFlows.read(state.images().image(), queues.depths()));
-        sync = new QueueSync(
+        real = instance(node, cluster, queues, authorizedTopics);
+        FeatureContext readOnly = node.dryRun();
+        dryRun = instance(readOnly, cluster(readOnly, dryRunTopics), queues.readOnly(), dryRunTopics);
+    }
+
+    private static ClusterLetterTopic.Cluster cluster(FeatureContext context, TopicService topics) {
+        return new ClusterLetterTopic.Cluster(
+                context.state().images(),
+                context.state().leaders(),
+                new QueuePeerClient(context.clusterId(), context.clients(), context.requestTimeout()),
+                context.proposals(),
+                context.changes(),
+                topics,
+                context.requestTimeout(),
+                context.runtime().threads().waits());
+    }
+
+    private Instance instance(
+            FeatureContext context, ClusterLetterTopic.Cluster cluster, LedQueues led, TopicService authorizedTopics) {
+        BrokerRuntime runtime = context.runtime();
+        NodeState state = context.state();
+        QueueSync sync = new QueueSync(
                 runtime.scheduler(), cluster.peers(), state.leaders(), state::heardLately, cluster.timeout());
-        env = new LeaderQueueService.Environment(
+        QueueAdmin admin = new QueueAdmin(
                 state.images(),
-                node.room(),
+                context.proposals(),
+                context.changes(),
+                authorizedTopics,
+                sync,
+                state.clock(),
+                cluster.timeout());
+        var env = new LeaderQueueService.Environment(
+                state.images(),
+                context.room(),
                 state.tenants(),
                 runtime.scheduler(),
                 runtime.nanoClock(),
                 runtime.threads().reads(),
                 metrics,
-                census);
-        service = service(node, authorizedTopics);
+                new BatchCensus(state.leaders(), cluster.peers()));
+        return new Instance(cluster, new LeaderQueueService(env, admin, led));
     }
 
-    private LeaderQueueService service(FeatureContext context, TopicService authorizedTopics) {
-        QueueAdmin admin = new QueueAdmin(
-                env.images(),
-                context.proposals(),
-                context.changes(),
-                authorizedTopics,
-                sync,
-                context.state().clock(),
-                cluster.timeout());
-        return new LeaderQueueService(env, admin, queues, context.mode());
-    }
-
-    public Wired<QueueService> wire(TopicService dryRunTopics) {
-        QueueService authorized = new AuthorizedQueues(node.permissions(), service);
-        QueueService dryRun = DryRunService.of(
-                QueueService.class,
-                new AuthorizedQueues(node.permissions(), service(node.dryRun(), dryRunTopics)),
-                "create",
-                "validate",
-                "alter",
-                "delete",
-                "purge",
-                "cancelCompletions",
-                "settle",
-                "deadLetters");
+    public Wired<QueueService> wire() {
         return Wired.of(
-                authorized,
-                new QueuesEndpoint(authorized, node.budgets().fetch()),
-                DryRunMethods.of(
-                        new QueuesEndpoint(dryRun, node.budgets().fetch()),
-                        QueuesGrpc.getCreateMethod(),
-                        QueuesGrpc.getAlterMethod(),
-                        QueuesGrpc.getDeleteMethod(),
-                        QueuesGrpc.getPurgeMethod(),
-                        QueuesGrpc.getSettleMethod(),
-                        QueuesGrpc.getRedriveMethod(),
-                        QueuesGrpc.getDiscardMethod()));
+                new AuthorizedQueues(node.permissions(), real.service()),
+                new AuthorizedQueues(node.permissions(), dryRun.service()),
+                service -> new QueuesEndpoint(service, node.budgets().fetch()));
     }
 
-    public ShareQueues shareQueues() {
-        return new ShareQueues(cluster, node.runtime().random(), service.admin());
+    /** What the share groups of Kafka's protocol need. */
+    public record Shares(ShareQueues queues, ShareDelivery delivery) {}
+
+    public Shares shares() {
+        return shares(real);
     }
 
-    public ShareDelivery shareDelivery() {
-        return service.shareDelivery();
+    public Shares dryRunShares() {
+        return shares(dryRun);
+    }
+
+    private Shares shares(Instance instance) {
+        return new Shares(
+                new ShareQueues(
+                        instance.cluster(),
+                        node.runtime().random(),
+                        instance.service().admin()),
+                instance.service().shareDelivery());
     }
 
     public QueuePeer peer(GroupService groups) {
@@ -147,6 +147,6 @@ public final class NodeQueues {
                 groups,
                 runtime.scheduler(),
                 runtime.threads().reads(),
-                cluster.timeout());
+                node.requestTimeout());
     }
 }

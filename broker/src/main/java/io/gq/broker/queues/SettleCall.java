@@ -3,6 +3,7 @@ package io.gq.broker.queues;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.QueueImage;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.LeaseLostException;
 import io.gq.core.queue.Settlement;
 import io.gq.partition.state.queue.OffsetRange;
@@ -55,6 +56,9 @@ final class SettleCall {
             LedQueue led = queues.serving(queue, partition);
             call = led.leader().settle(indexes.stream().map(settlements::get).toList(), deferrable && led.ticksOften());
         } catch (BrokerException e) {
+            if (e.code() == ErrorCode.DRY_RUN_PASSED) {
+                throw e; // it is the outcome of the request, and not of one settlement
+            }
             call = CompletableFuture.failedFuture(e);
         }
         return call.handle((rejected, failure) -> {

@@ -214,7 +214,7 @@ final class ClusterRouteService implements RouteService {
 
     /** The caller may just have created a topic through another broker. */
     private CompletableFuture<ClusterImage> latestImage() {
-        return cluster.member().latestImage().thenApply(image -> {
+        return cluster.latestImage().get().thenApply(image -> {
             if (image.featureLevel() < Feature.ROUTES.level()) {
                 throw new BrokerException(
                         ErrorCode.UNSUPPORTED_VERSION,

@@ -1,11 +1,11 @@
 package io.gq.broker.routes;
 
 import io.gq.broker.host.HostedPartitions;
-import io.gq.broker.host.LocalMember;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.peer.RoutePeerClient;
 import io.gq.broker.service.Router;
+import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.core.BrokerException;
@@ -15,8 +15,10 @@ import io.gq.core.record.BatchLimit;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.state.route.RouteVersion;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * What routing needs of its broker and of the cluster.
@@ -30,7 +32,7 @@ record RouteCluster(
         LeaderTable leaders,
         HostedPartitions hosted,
         Router router,
-        LocalMember member,
+        Supplier<CompletableFuture<ClusterImage>> latestImage,
         Predicate<NodeId> alive,
         Function<TopicImage, TopicConfig> configs,
         RoutePeerClient peers,

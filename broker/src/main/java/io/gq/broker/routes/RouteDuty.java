@@ -83,8 +83,8 @@ final class RouteDuty implements LeaderDuty {
         // them.
         Set<RouteId> suspects = orphans(cluster.images().image());
         if (!suspects.isEmpty() && dropping.compareAndSet(false, true)) {
-            var unused = cluster.member()
-                    .latestImage()
+            var unused = cluster.latestImage()
+                    .get()
                     .thenCompose(image -> CompletableFuture.allOf(orphans(image).stream()
                             .filter(suspects::contains)
                             .map(id -> replica.routes().propose(new RouteCommand.Drop(id)))

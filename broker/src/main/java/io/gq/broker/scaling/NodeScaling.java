@@ -1,6 +1,5 @@
 package io.gq.broker.scaling;
 
-import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.host.KnownRoster;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
@@ -8,23 +7,22 @@ import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.ReplicaClient;
-import io.gq.broker.service.DryRunService;
-import io.gq.broker.service.MetadataChanges;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.ScalingService;
-import io.gq.proto.v1.ScalingGrpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** Wires the service, the duty and the metrics of drains and rebalancing. */
-public record NodeScaling(FeatureContext node, KnownRoster roster, BrokerReports reports) {
+public record NodeScaling(FeatureContext node, KnownRoster roster, Function<FeatureContext, BrokerReports> reportsOf) {
 
     public Wired<ScalingService> wire(ControllerClient controller, ReplicaClient replicas, BooleanSupplier stopping) {
         BrokerRuntime runtime = node.runtime();
         NodeState state = node.state();
         Executor executor = runtime.threads().calls();
+        BrokerReports reports = reportsOf.apply(node);
         new ScalingDuty(new ScalingDuty.Environment(
                         runtime.live()::current,
                         state.member()::controllerReplica,
@@ -41,25 +39,17 @@ public record NodeScaling(FeatureContext node, KnownRoster roster, BrokerReports
                 .start();
         ScalingMeters.register(
                 runtime.metrics(), () -> DrainProgress.of(state.images().image(), roster.voters(), reports));
-        ScalingService service = service(node.changes());
-        return Wired.of(
-                service,
-                new ScalingEndpoint(service),
-                DryRunMethods.of(
-                        new ScalingEndpoint(DryRunService.of(
-                                ScalingService.class, service(node.changes().dryRun()), "undrain", "cancelRebalance")),
-                        ScalingGrpc.getUndrainMethod(),
-                        ScalingGrpc.getCancelRebalanceMethod()));
+        return Wired.of(service(node), service(node.dryRun()), ScalingEndpoint::new);
     }
 
-    private ScalingService service(MetadataChanges changes) {
+    private ScalingService service(FeatureContext context) {
         return new AuthorizedScaling(
                 node.permissions().authorizer(),
                 new ControllerScalingService(
                         node.state().images(),
                         node.proposals(),
-                        changes,
-                        reports,
+                        context.changes(),
+                        reportsOf.apply(context),
                         this::barrier,
                         roster::voters,
                         node.runtime().threads().calls()));

@@ -1,13 +1,10 @@
 package io.gq.broker.schedules;
 
-import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.metrics.PartitionMeters;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
-import io.gq.broker.service.DryRunService;
 import io.gq.core.service.ScheduleService;
-import io.gq.proto.v1.SchedulesGrpc;
 
 /** Wires the service for delayed and recurring records. */
 public final class NodeSchedules {
@@ -22,26 +19,7 @@ public final class NodeSchedules {
                         "gq_delayed_records",
                         "Delayed records that are not yet delivered, in partitions led by this broker",
                         () -> PartitionMeters.delayed(state.hosted()));
-        ScheduleService service = service(node);
-        return Wired.of(
-                service,
-                new SchedulesEndpoint(service),
-                DryRunMethods.of(
-                        new SchedulesEndpoint(DryRunService.of(
-                                ScheduleService.class,
-                                service(node.dryRun()),
-                                "put",
-                                "control",
-                                "delete",
-                                "cancel",
-                                "cancelByKey",
-                                "deliverNow")),
-                        SchedulesGrpc.getPutMethod(),
-                        SchedulesGrpc.getControlMethod(),
-                        SchedulesGrpc.getDeleteMethod(),
-                        SchedulesGrpc.getCancelMethod(),
-                        SchedulesGrpc.getCancelByKeyMethod(),
-                        SchedulesGrpc.getDeliverNowMethod()));
+        return Wired.of(service(node), service(node.dryRun()), SchedulesEndpoint::new);
     }
 
     private static ScheduleService service(FeatureContext node) {
@@ -50,11 +28,10 @@ public final class NodeSchedules {
                 node.permissions(),
                 new PartitionScheduleService(
                         node.router(),
-                        state.hosted(),
+                        node.hosted(),
                         node.room(),
                         state.tenants(),
                         node.runtime().threads().reads(),
-                        node.runtime().scheduler(),
-                        node.mode()));
+                        node.runtime().scheduler()));
     }
 }

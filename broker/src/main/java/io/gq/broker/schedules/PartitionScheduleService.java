@@ -5,7 +5,6 @@ import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.service.ConfirmedLeaders;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
-import io.gq.broker.service.RunMode;
 import io.gq.broker.service.TenantStorage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -40,7 +39,6 @@ final class PartitionScheduleService implements ScheduleService {
     private final TenantStorage tenants;
     private final Executor reads;
     private final Scheduler scheduler;
-    private final RunMode mode;
 
     /** @param reads may block on the disk */
     PartitionScheduleService(
@@ -49,15 +47,13 @@ final class PartitionScheduleService implements ScheduleService {
             DiskRoom room,
             TenantStorage tenants,
             Executor reads,
-            Scheduler scheduler,
-            RunMode mode) {
+            Scheduler scheduler) {
         this.router = router;
         this.hosted = hosted;
         this.room = room;
         this.tenants = tenants;
         this.reads = reads;
         this.scheduler = scheduler;
-        this.mode = mode;
     }
 
     @Override
@@ -71,13 +67,12 @@ final class PartitionScheduleService implements ScheduleService {
                 .flatMap(partition -> hosted.find(partition.group()).stream())
                 .filter(replica -> replica.leaderTerm() != PartitionStateMachine.NOT_LEADING)
                 .toList();
-        return ConfirmedLeaders.of(led, replica -> replica.deliveries().confirm())
+        return ConfirmedLeaders.of(led, replica -> replica.delays().confirm())
                 .thenApplyAsync(confirmed -> page(confirmed, new SchedulePage(after, recordsMax)), reads);
     }
 
     private static Page page(List<HostedPartition> led, SchedulePage page) {
-        led.forEach(
-                replica -> replica.deliveries().records().list(replica.name().partition(), page));
+        led.forEach(replica -> replica.delays().records().list(replica.name().partition(), page));
         return new Page(
                 led.stream().map(replica -> replica.name().partition()).toList(),
                 led.stream().mapToLong(HostedPartition::delayed).sum(),
@@ -87,18 +82,20 @@ final class PartitionScheduleService implements ScheduleService {
 
     @Override
     public CompletableFuture<Void> cancel(Principal principal, TopicSpec topic, int partition, long offset) {
-        return changing(leader(router.expected(principal, topic), partition)).cancel(offset);
+        return leader(router.expected(principal, topic), partition).deliveries().cancel(offset);
     }
 
     @Override
     public CompletableFuture<Cancelled> cancelByKey(
             Principal principal, TopicSpec topic, int partition, ByteBuffer key, long fromOffset) {
-        return changing(leader(router.expected(principal, topic), partition)).cancelByKey(key, fromOffset);
+        return leader(router.expected(principal, topic), partition).deliveries().cancelByKey(key, fromOffset);
     }
 
     @Override
     public CompletableFuture<Void> deliverNow(Principal principal, TopicSpec topic, int partition, long offset) {
-        return changing(writable(router.expected(principal, topic), partition)).deliverNow(offset);
+        return writable(router.expected(principal, topic), partition)
+                .deliveries()
+                .deliverNow(offset);
     }
 
     @Override
@@ -112,32 +109,30 @@ final class PartitionScheduleService implements ScheduleService {
                     replica.name().topic());
         }
         tenants.checkRoom(replica.name().topic());
-        if (mode == RunMode.DRY) {
-            replica.deliveries().checkPut(name, target, batch, skipIfOpen);
-        }
-        return changing(replica).put(name, target, batch, skipIfOpen);
+        replica.delays().checkPut(name, target, batch.duplicate(), skipIfOpen); // for a dry run, which ends next
+        return replica.deliveries().put(name, target, batch, skipIfOpen);
     }
 
     @Override
     public CompletableFuture<List<Listed>> named(Principal principal, TopicSpec topic, String fromName, int max) {
         checkPageSize(max);
-        return leader(topic, NAMES_PARTITION).deliveries().named(fromName, max);
+        return leader(topic, NAMES_PARTITION).delays().named(fromName, max);
     }
 
     @Override
     public CompletableFuture<List<Stored>> stored(Principal principal, TopicSpec topic, String fromName) {
-        return leader(topic, NAMES_PARTITION).deliveries().stored(fromName);
+        return leader(topic, NAMES_PARTITION).delays().stored(fromName);
     }
 
     @Override
     public CompletableFuture<Listed> control(Principal principal, TopicSpec topic, String name, Control control) {
         if (control != Control.FIRE) {
-            DelayedDispatcher deliveries = changing(leader(topic, NAMES_PARTITION));
+            DelayedDispatcher deliveries = leader(topic, NAMES_PARTITION).deliveries();
             return deliveries.control(name, control).thenApplyAsync(dueMs -> find(deliveries, name), reads);
         }
         HostedPartition replica = writable(topic, NAMES_PARTITION);
         tenants.checkRoom(replica.name().topic());
-        return changing(replica)
+        return replica.deliveries()
                 .control(name, control)
                 .thenCompose(dueMs -> awaitFiring(replica.deliveries(), name, dueMs, FIRING_POLLS_MAX)
                         .exceptionally(failure -> {
@@ -177,21 +172,16 @@ final class PartitionScheduleService implements ScheduleService {
     public CompletableFuture<Void> delete(Principal principal, TopicSpec topic, String name) {
         HostedPartition replica = leader(router.expected(principal, topic), NAMES_PARTITION);
         if (!principal.expects(Identity.Kind.SCHEDULE)) {
-            return changing(replica).delete(name);
+            return replica.deliveries().delete(name);
         }
         String qualified = Identity.scheduleName(replica.name().topic(), name);
-        return replica.deliveries().named(name, 1).thenCompose(first -> {
+        return replica.delays().named(name, 1).thenCompose(first -> {
             first.stream()
                     .filter(found -> found.name().equals(name))
                     .forEach(found -> principal.requireExpected(Identity.Kind.SCHEDULE.of(
                             qualified, found.position().offset())));
-            return changing(replica).delete(name);
+            return replica.deliveries().delete(name);
         });
-    }
-
-    private DelayedDispatcher changing(HostedPartition replica) {
-        mode.beforeChange();
-        return replica.deliveries();
     }
 
     private HostedPartition leader(TopicSpec topic, int partition) {

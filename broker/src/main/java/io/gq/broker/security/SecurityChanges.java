@@ -2,10 +2,9 @@ package io.gq.broker.security;
 
 import com.google.protobuf.ByteString;
 import io.gq.controller.image.SecurityImage;
-import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.AuditSink;
+import io.gq.core.service.DryRun;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.SecurityCommand;
 import java.time.InstantSource;
@@ -44,8 +43,7 @@ public final class SecurityChanges {
                 random,
                 command -> latest().thenApply(image -> {
                     state.validate(command, clock.millis());
-                    throw new BrokerException(
-                            ErrorCode.DRY_RUN_PASSED, "The request is valid, and nothing was changed.");
+                    throw DryRun.passed();
                 }),
                 latest,
                 AuditSink.NONE);

@@ -9,6 +9,7 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
+import io.gq.core.service.DryRun;
 import io.gq.core.time.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +73,7 @@ public final class MetadataChanges {
     /** Returns an instance that has no way to propose. It fails with DRY_RUN_PASSED if the controller has a quorum. */
     public MetadataChanges dryRun() {
         Proposer none = (proposal, waitMax) ->
-                latest.get().thenCompose(image -> CompletableFuture.failedFuture(RunMode.passed()));
+                latest.get().thenCompose(image -> CompletableFuture.failedFuture(DryRun.passed()));
         return new MetadataChanges(none, images, latest, leaders, scheduler, timeout);
     }
 

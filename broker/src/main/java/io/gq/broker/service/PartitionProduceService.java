@@ -39,7 +39,6 @@ public final class PartitionProduceService implements ProduceService {
     private final BooleanSupplier stopping;
     private final Delaying delaying;
     private final Scheduler scheduler;
-    private final RunMode mode;
 
     /**
      * What records need that are to wait.
@@ -89,15 +88,13 @@ public final class PartitionProduceService implements ProduceService {
             DiskRoom room,
             BooleanSupplier stopping,
             Delaying delaying,
-            Scheduler scheduler,
-            RunMode mode) {
+            Scheduler scheduler) {
         this.router = router;
         this.tenants = tenants;
         this.room = room;
         this.stopping = stopping;
         this.delaying = delaying;
         this.scheduler = scheduler;
-        this.mode = mode;
     }
 
     @Override
@@ -111,6 +108,7 @@ public final class PartitionProduceService implements ProduceService {
             TopicSpec topic, int partition, ByteBuffer batch, Duration timeout, @Nullable Transaction transaction) {
         HostedPartition replica;
         Optional<TimedBatch> timed;
+        PartitionAppender appender;
         try {
             replica = router.leader(topic, partition);
             if (TopicName.isInternal(replica.name().topic())) {
@@ -140,8 +138,7 @@ public final class PartitionProduceService implements ProduceService {
             if (transaction != null) {
                 checkSupportedInTransaction(replica, timed.isPresent());
             }
-            mode.beforeChange();
-
+            appender = replica.appender();
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(stopping.getAsBoolean() ? stoppingInstead(e) : e);
         }
@@ -149,8 +146,6 @@ public final class PartitionProduceService implements ProduceService {
         Scheduler.Cancellable timer = scheduler.after(
                 timeout, () -> produced.completeExceptionally(late(replica, topic, partition, timeout)));
         int bytes = batch.remaining();
-        PartitionAppender appender = replica.appender();
-
         CompletableFuture<Appended> appending = transaction != null
                 ? appender.appendInTransaction(batch, transaction.id(), transaction.confirm())
                 : timed.map(t -> appender.append(t, batch)).orElseGet(() -> appender.append(batch));

@@ -41,6 +41,11 @@ public final class Router {
         this.alive = alive;
     }
 
+    /** Returns a router that finds only {@linkplain HostedPartition#readOnly() read-only} replicas. */
+    public Router readOnly() {
+        return new Router(self, images, hosted.readOnly(), leaders, alive);
+    }
+
     /** @throws BrokerException UNKNOWN_TOPIC, UNKNOWN_TOPIC_ID; NOT_READY in their place while a restarted broker replays old metadata */
     public TopicImage topic(TopicSpec spec) {
         ClusterImage image = images.image();

@@ -1,44 +1,50 @@
 package io.gq.broker.transactions;
 
 import io.gq.broker.groups.ShardedGroupService;
-import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
-import io.gq.broker.service.DryRunService;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.ProducerIds;
-import io.gq.broker.service.RunMode;
 import io.gq.coordinator.TransactionCluster;
+import io.gq.core.service.DryRun;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TransactionService;
-import io.gq.proto.v1.TransactionsGrpc;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Assembles a node's transaction services. */
 public final class NodeTransactions {
 
     private final TransactionRouter peers;
     private final FeatureContext node;
+    private final ShardedGroupService shards;
     private final OrphanedTransactions orphans;
 
     /** Starts to check for orphaned transactions; that ends with the runtime's scheduler. */
     public NodeTransactions(FeatureContext node, ShardedGroupService shards, ProducerIds producerIds) {
         this.node = node;
+        this.shards = shards;
+        peers = router(node, shards, producerIds::take);
+        orphans = new OrphanedTransactions(node.hosted(), peers);
+        orphans.start(node.runtime().scheduler());
+    }
+
+    private static TransactionRouter router(
+            FeatureContext node, ShardedGroupService shards, Supplier<CompletableFuture<Long>> producerIds) {
         BrokerRuntime runtime = node.runtime();
         NodeState state = node.state();
-        peers = new TransactionRouter(
+        return new TransactionRouter(
                 runtime.node(),
                 state.images(),
                 state.leaders(),
                 new LocalTransactionPeer(node.router(), shards, node.requestTimeout()),
                 node.clients().separate(),
-                producerIds::take,
+                producerIds,
                 state.clock(),
                 state.pauseGate(),
                 new Deadline(runtime.scheduler(), node.requestTimeout()));
-        orphans = new OrphanedTransactions(state.hosted(), peers);
-        orphans.start(runtime.scheduler());
     }
 
     public OrphanedTransactions orphans() {
@@ -50,31 +56,19 @@ public final class NodeTransactions {
     }
 
     public Wired<TransactionService> wire(PartitionProduceService produce, PartitionProduceService dryRunProduce) {
-        TransactionService unchecked = service(produce, RunMode.REAL);
+        TransactionService unchecked = service(peers, produce);
         TransactionMeters.register(
                 node.runtime().metrics(), node.runtime().clock(), () -> unchecked.list(Principal.ANONYMOUS));
-        TransactionService service = new AuthorizedTransactions(node.permissions(), unchecked);
+        TransactionRouter readOnly =
+                router(node.dryRun(), shards.readOnly(), () -> CompletableFuture.failedFuture(DryRun.passed()));
         return Wired.of(
-                service,
-                new TransactionsEndpoint(service),
-                DryRunMethods.of(
-                        new TransactionsEndpoint(dryRun(dryRunProduce)),
-                        TransactionsGrpc.getAbortMethod(),
-                        TransactionsGrpc.getAbortInPartitionMethod()),
+                new AuthorizedTransactions(node.permissions(), unchecked),
+                new AuthorizedTransactions(node.permissions(), service(readOnly, dryRunProduce)),
+                TransactionsEndpoint::new,
                 new TransactionPeerEndpoint(peers.images(), peers.local()));
     }
 
-    /** Authorizes its callers. */
-    public TransactionService dryRun(PartitionProduceService dryRunProduce) {
-        return DryRunService.of(
-                TransactionService.class,
-                new AuthorizedTransactions(node.permissions(), service(dryRunProduce, RunMode.DRY)),
-                "produce",
-                "abort",
-                "abortInPartition");
-    }
-
-    private TransactionService service(PartitionProduceService produce, RunMode mode) {
-        return new ShardedTransactions(peers, produce, node.state().tenants(), node.proposals()::configInForce, mode);
+    private TransactionService service(TransactionRouter router, PartitionProduceService produce) {
+        return new ShardedTransactions(router, produce, node.state().tenants(), node.proposals()::configInForce);
     }
 }

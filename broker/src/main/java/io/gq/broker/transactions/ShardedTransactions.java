@@ -5,7 +5,6 @@ import io.gq.broker.host.HostedPartition;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.Router;
-import io.gq.broker.service.RunMode;
 import io.gq.broker.service.TenantStorage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.TopicImage;
@@ -13,7 +12,6 @@ import io.gq.controller.topic.TopicConfig;
 import io.gq.coordinator.Participants;
 import io.gq.coordinator.TransactionCoordinator;
 import io.gq.core.BrokerException;
-import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
@@ -54,19 +52,16 @@ final class ShardedTransactions implements TransactionService {
     private final Router router;
     private final ShardedGroupService shards;
     private final Deadline deadline;
-    private final RunMode mode;
 
     ShardedTransactions(
             TransactionRouter peers,
             PartitionProduceService produce,
             TenantStorage tenants,
-            Function<TopicImage, TopicConfig> topicConfig,
-            RunMode mode) {
+            Function<TopicImage, TopicConfig> topicConfig) {
         this.peers = peers;
         this.produce = produce;
         this.tenants = tenants;
         this.topicConfig = topicConfig;
-        this.mode = mode;
         this.images = peers.images();
         this.router = peers.local().router();
         this.shards = peers.local().shards();
@@ -237,21 +232,14 @@ final class ShardedTransactions implements TransactionService {
     @Override
     public CompletableFuture<Boolean> abort(Principal principal, String transactionalId, Consumer<Description> check) {
         return deadline.run(() -> {
-            // Looking for the coordinator would create its topic.
-            if (mode == RunMode.DRY
-                    && images.current().topic(CoordinatorTopic.NAME).isEmpty()) {
-                throw new BrokerException(
-                        ErrorCode.UNKNOWN_TRANSACTIONAL_ID, "Transactional id '" + transactionalId + "' is unknown.");
-            }
-            TransactionCoordinator coordinator = coordinator(transactionalId);
-            return coordinator.describe(transactionalId).thenCompose(record -> {
+            requireFeature();
+            return shards.describeTransaction(transactionalId).thenCompose(record -> {
                 Description found = TransactionDescriptions.of(record, images.image());
                 check.accept(found);
                 if (found.state() == State.OPEN) {
                     principal.requireExpected(found.identity());
                 }
-                mode.beforeChange();
-                return coordinator.abort(record);
+                return coordinator(transactionalId).abort(record);
             });
         });
     }
@@ -269,7 +257,6 @@ final class ShardedTransactions implements TransactionService {
             check.accept(open.transactionalId());
             principal.requireExpected(Identity.Kind.PARTITION_TRANSACTION.of(
                     Identity.transactionName(replica.name(), producerId), open.firstOffset()));
-            mode.beforeChange();
 
             return OrphanedTransactions.resolve(peers, replica, open, true).thenApply(written -> null);
         }));

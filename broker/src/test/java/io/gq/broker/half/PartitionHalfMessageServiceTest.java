@@ -7,7 +7,6 @@ import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.service.Router;
-import io.gq.broker.service.RunMode;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -24,10 +23,9 @@ class PartitionHalfMessageServiceTest {
             new ImageHolder(ClusterImage.EMPTY.change(0).clusterId("cluster").build(), Runnable::run);
     private final HostedPartitions hosted = new HostedPartitions();
     private final Router router = new Router(new NodeId(1), images, hosted, new LeaderTable(), node -> true);
-    private final HalfMessageService service = new PartitionHalfMessageService(
-            new PartitionHalfMessageService.Environment(
-                    router, hosted, images, null, null, null, null, () -> false, null, Runnable::run),
-            RunMode.REAL);
+    private final HalfMessageService service =
+            new PartitionHalfMessageService(new PartitionHalfMessageService.Environment(
+                    router, hosted, images, null, null, null, null, () -> false, null, Runnable::run));
 
     @Test
     void shouldNotReportATopicAsMissingWhileOldMetadataIsReplayed() {

@@ -79,6 +79,9 @@ final class QueueChanges {
         }
     }
 
+    /** A {@link Step} without the field that would make a broker apply it. */
+    private record Count(String queue, Selection selection, int partition, String cursor, int limit) {}
+
     private record Result(
             long count, @Nullable String next, @Nullable Problem error) {}
 
@@ -86,6 +89,7 @@ final class QueueChanges {
     private final LocalJobs jobs;
     private final LocalLetters letters;
     private final Call<Step, Result> call;
+    private final Call<Count, Result> counting;
     private final Call<Step, Long> cancelCompletions;
 
     QueueChanges(Cluster cluster) {
@@ -93,6 +97,15 @@ final class QueueChanges {
         jobs = new LocalJobs(cluster);
         letters = new LocalLetters(cluster);
         call = cluster.defineWrite("queues.change", Step.class, new TypeReference<>() {}, this::localStep);
+        counting = new Call<>(
+                call.name(),
+                true,
+                Count.class,
+                call.result(),
+                (principal, step) -> localStep(
+                        principal,
+                        new Step(
+                                step.queue(), step.selection(), step.partition(), step.cursor(), step.limit(), false)));
         cancelCompletions = cluster.defineWrite(
                 "queues.cancel-completions",
                 Step.class,
@@ -134,17 +147,23 @@ final class QueueChanges {
             if (limit <= 0) {
                 return completedFuture(false);
             }
-            return cluster.atLeader(
+            CompletableFuture<Result> stepped = apply
+                    ? cluster.atLeader(
                             principal,
                             queue.topic(),
                             partition,
                             call,
-                            new Step(queue.name(), selection, partition, cursor.get(), limit, apply))
-                    .thenCompose(result -> {
-                        cursor.set(result.next());
-                        return observer.stepped(result.count(), result.error())
-                                .thenApply(done -> result.next() != null);
-                    });
+                            new Step(queue.name(), selection, partition, cursor.get(), limit, true))
+                    : cluster.atLeader(
+                            principal,
+                            queue.topic(),
+                            partition,
+                            counting,
+                            new Count(queue.name(), selection, partition, cursor.get(), limit));
+            return stepped.thenCompose(result -> {
+                cursor.set(result.next());
+                return observer.stepped(result.count(), result.error()).thenApply(done -> result.next() != null);
+            });
         });
     }
 

@@ -3,13 +3,35 @@ package io.gq.console.api;
 import io.gq.console.cluster.Backend;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Routes;
+import io.gq.core.service.Principal;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 
-/** The API's routes, and the calls that it serves for other brokers. */
-public record RestApi(Routes routes, Cluster cluster) {
+/** The API's routes, and the calls that it serves for other brokers. A second instance of every resource serves the dry runs. */
+public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
 
-    public static RestApi create(Backend backend) {
-        Routes routes = new Routes();
+    /** @param dryRunBackend has services that cannot change anything */
+    public static RestApi create(Backend backend, Backend dryRunBackend) {
         Cluster cluster = new Cluster(backend);
+        Cluster dryRuns = Cluster.forDryRuns(dryRunBackend);
+        Map<String, Routes.Handler> dryHandlers = new HashMap<>();
+        routes(dryRuns).all().forEach(route -> dryHandlers.put(route.method() + route.path(), route.handler()));
+        Routes routes = routes(cluster);
+        routes.wrap(route -> {
+            Routes.Handler dry = Objects.requireNonNull(dryHandlers.get(route.method() + route.path()));
+            return request -> (request.principal().origin().dryRun() ? dry : route.handler()).handle(request);
+        });
+        return new RestApi(routes, cluster, dryRuns);
+    }
+
+    /** Returns the instance that serves a forwarded call of this principal. */
+    public Cluster cluster(Principal caller) {
+        return caller.origin().dryRun() ? dryRuns : cluster;
+    }
+
+    private static Routes routes(Cluster cluster) {
+        Routes routes = new Routes();
         Logs logs = new Logs(cluster);
         RecordScanner scanner = new RecordScanner(cluster);
         RecordWriter writer = new RecordWriter(cluster);
@@ -54,7 +76,7 @@ public record RestApi(Routes routes, Cluster cluster) {
         new SchedulesResource(cluster).register(routes);
         new NamedSchedules(cluster).register(routes);
         new DefinitionsResource(cluster).register(routes);
-        new SettingsResource(backend.config()).register(routes);
+        new SettingsResource(cluster.backend().config()).register(routes);
         new MovesResource(cluster).register(routes);
         new ScalingResource(cluster).register(routes);
         new UsersResource(cluster).register(routes);
@@ -66,6 +88,6 @@ public record RestApi(Routes routes, Cluster cluster) {
         new MaintenanceResource(cluster, operations).register(routes);
         routes.wrap(new MetadataCheck(
                 () -> cluster.onWorker(cluster.local().cluster().confirmMetadata()))::guard);
-        return new RestApi(routes, cluster);
+        return routes;
     }
 }

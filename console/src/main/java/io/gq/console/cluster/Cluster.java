@@ -13,6 +13,7 @@ import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
+import io.gq.core.service.DryRun;
 import io.gq.core.service.MetadataStatus;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
@@ -50,10 +51,21 @@ public final class Cluster {
     public record Gathered<R>(Map<NodeId, R> results, List<Integer> unavailable) {}
 
     private final Backend backend;
+    private final boolean dryRun;
     private final Map<String, Call<?, ?>> calls = new ConcurrentHashMap<>();
 
     public Cluster(Backend backend) {
+        this(backend, false);
+    }
+
+    private Cluster(Backend backend, boolean dryRun) {
         this.backend = backend;
+        this.dryRun = dryRun;
+    }
+
+    /** Returns an instance that forwards only calls that read, because an older broker would serve them with its real services. */
+    public static Cluster forDryRuns(Backend backend) {
+        return new Cluster(backend, true);
     }
 
     public Backend backend() {
@@ -133,12 +145,20 @@ public final class Cluster {
         if (node.equals(self())) {
             return onWorker(Async.attempt(() -> call.function().apply(principal, argument)));
         }
+        if (dryRun && !call.readOnly()) {
+            return failedFuture(DryRun.passed());
+        }
         if (!backend.peers().reachable(node)) {
             return failedFuture(
                     new BrokerException(ErrorCode.BROKER_UNAVAILABLE, "Broker " + node + " is unreachable."));
         }
         return backend.peers()
-                .forward(node, principal, call.name(), Json.write(argument), wait.plus(RESPONSE_TIMEOUT))
+                .forward(
+                        node,
+                        dryRun ? principal.inDryRun() : principal,
+                        call.name(),
+                        Json.write(argument),
+                        wait.plus(RESPONSE_TIMEOUT))
                 .handle((json, failure) -> {
                     if (failure == null) {
                         return Json.readFromPeer(json, call.result());

@@ -2,6 +2,7 @@ package io.gq.console.http;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.gq.core.BrokerException;
 import io.gq.core.NodeId;
 import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
@@ -65,6 +66,15 @@ public interface Request {
 
     default <T> T body(Class<T> type) {
         return Json.readRequest(content(), type);
+    }
+
+    /** Whether the query or the body sets {@code dry_run}. A body that cannot be parsed does not, and its handler rejects it. */
+    default boolean asksForDryRun() {
+        try {
+            return "true".equals(query("dry_run")) || body(DryRunField.class).dryRun;
+        } catch (BrokerException e) {
+            return false;
+        }
     }
 
     /** Keeps a field such as dry_run from being ignored by an operation that has none. */

@@ -24,8 +24,10 @@ import org.junit.jupiter.api.Test;
 class ContractTest {
 
     /** Defining routes and calls uses no service. */
-    private final RestApi api = RestApi.create(
-            new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null));
+    private final Backend none =
+            new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+
+    private final RestApi api = RestApi.create(none, none);
 
     private static JsonNode specification() throws IOException {
         try (InputStream in = ContractTest.class.getResourceAsStream("/io/gq/console/openapi.yaml")) {

@@ -31,10 +31,32 @@ public record KafkaEnvironment(
         Services services,
         KafkaAdminService admin,
         SecurityServices security,
+        DryRuns dryRuns,
         ClientConnections connections,
         Quotas quotas,
         Supplier<KafkaConfig> settings,
         KafkaMetrics metrics) {
+
+    /** Services that cannot change anything. */
+    public record DryRuns(Services services, KafkaAdminService admin, SecurityServices security) {}
+
+    /** Returns the environment of the handlers for requests that set {@code validateOnly}. */
+    public KafkaEnvironment forDryRuns() {
+        return new KafkaEnvironment(
+                nanoTime,
+                clock,
+                random,
+                scheduler,
+                workers,
+                dryRuns.services(),
+                dryRuns.admin(),
+                dryRuns.security(),
+                dryRuns,
+                connections,
+                quotas,
+                settings,
+                metrics);
+    }
 
     /** Returns the settings in force, which may change while the broker runs. */
     public KafkaConfig config() {

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * from the index and appends it for consumers, so it is delivered exactly once. Requests take turns with deliveries; their
  * futures fail with a {@link BrokerException}. Thread-safe, and never blocks the caller.
  */
-public final class DelayedDispatcher {
+public final class DelayedDispatcher implements DelayReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(DelayedDispatcher.class);
     private static final long PAUSE_MS = 5_000;
@@ -196,11 +196,12 @@ public final class DelayedDispatcher {
         return completions;
     }
 
-    /** See {@link LeaderContext#confirm}. */
+    @Override
     public CompletableFuture<Void> confirm() {
         return leader.confirm();
     }
 
+    @Override
     public WaitingRecords records() {
         return new WaitingRecords(machine, machine.delays());
     }
@@ -244,7 +245,7 @@ public final class DelayedDispatcher {
         return requests.put(name, partition, batch, skipIfOpen);
     }
 
-    /** Throws what {@link #put} would reject the schedule with. */
+    @Override
     public void checkPut(String name, int partition, ByteBuffer batch, boolean skipIfOpen) {
         var unused = requests.definition(name, partition, batch, skipIfOpen);
     }
@@ -255,12 +256,12 @@ public final class DelayedDispatcher {
                 .thenApply(entry -> entry.orElseThrow(() -> unknownName(name)).dueMs());
     }
 
-    /** As {@link ScheduleService#named}. */
+    @Override
     public CompletableFuture<List<ScheduleService.Listed>> named(String fromName, int max) {
         return leader.confirm().thenApplyAsync(leads -> records().named(fromName, max), outside.reads());
     }
 
-    /** As {@link ScheduleService#stored}. */
+    @Override
     public CompletableFuture<List<ScheduleService.Stored>> stored(String fromName) {
         return leader.confirm().thenApplyAsync(leads -> records().storedSchedules(fromName), outside.reads());
     }

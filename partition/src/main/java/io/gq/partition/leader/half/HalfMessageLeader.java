@@ -140,11 +140,6 @@ public final class HalfMessageLeader {
         };
     }
 
-    /** Whether the id has been prepared or decided. */
-    public boolean knows(HalfMessageId id) {
-        return table.state(id).phase() != HalfState.Phase.UNKNOWN;
-    }
-
     private CompletableFuture<Long> append(ByteBuffer batch, HalfChange change, HalfState expected, HalfEvent event) {
         HalfMessageId id = change.id();
         if (!inFlight.add(id)) {

@@ -45,7 +45,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves one queue in a partition that this replica leads. Created anew for each term. Thread-safe. */
-public final class QueueLeader {
+public final class QueueLeader implements QueueReader {
 
     /** Leases are kept on the heap, so workers wait while the partition has leased this many records. */
     private static final int LEASED_MAX = 100_000;
@@ -272,7 +272,7 @@ public final class QueueLeader {
                         leads -> new RepeatedSettlements(context()).areRepeats(worker, settlements), outside.reads());
     }
 
-    /** See {@link LeaderContext#confirm}. */
+    @Override
     public CompletableFuture<Void> confirm() {
         return leader.confirm();
     }
@@ -303,6 +303,7 @@ public final class QueueLeader {
         return confirm().thenComposeAsync(leads -> Purge.start(pipeline, endOffset()), outside.reads());
     }
 
+    @Override
     public JobLookup jobs() {
         return new JobLookup(context(), logTimeMs(), outside.clock().millis());
     }
@@ -416,7 +417,7 @@ public final class QueueLeader {
                 });
     }
 
-    /** All zero if the queue is not open. */
+    @Override
     public QueueDepth depth() {
         Oldest first = oldest;
         Duration age = Duration.ofMillis(
@@ -471,7 +472,7 @@ public final class QueueLeader {
                 .collect(Collectors.groupingBy(Lease::worker, Collectors.summingLong(Lease::size)));
     }
 
-    /** Updates the age that {@link #depth} reports, and its count of offsets without a record. May read the disk. */
+    @Override
     public void refreshOldest() {
         try {
             machine.queues()

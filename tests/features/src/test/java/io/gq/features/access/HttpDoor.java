@@ -71,9 +71,8 @@ record HttpDoor(SecuredCluster cluster, int node) implements Door {
     @Override
     public List<Call> calls() {
         // Defining the routes uses no service.
-        Routes routes = RestApi.create(
-                        new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null))
-                .routes();
+        Backend none = new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+        Routes routes = RestApi.create(none, none).routes();
         return routes.all().stream()
                 .map(route -> new Call(name(route), "", token -> send(route, token)))
                 .toList();

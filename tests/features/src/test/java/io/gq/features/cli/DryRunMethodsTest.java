@@ -71,8 +71,10 @@ import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
@@ -204,8 +206,8 @@ class DryRunMethodsTest {
             finalizeUpgrade 200 POST /finalize-upgrade {'dry_run':true}
             """;
 
-    /** Brokers call it on each other for Config/Alter. */
-    private static final String PEER_METHOD = "Config/Apply";
+    /** Brokers call these on each other, for Config/Alter and for the REST API. */
+    private static final Set<String> PEER_METHODS = Set.of("Config/Apply", "Forwarding/Forward");
 
     private static final int ATTEMPTS = 3;
 
@@ -287,7 +289,7 @@ class DryRunMethodsTest {
 
         assertThat(dry).as("methods that have a dry run").containsExactlyInAnyOrderElementsOf(named(DRY_METHODS));
         assertThat(methods.keySet().stream()
-                        .filter(method -> !method.equals(PEER_METHOD)
+                        .filter(method -> !PEER_METHODS.contains(method)
                                 && hasDryField(methods.get(method).getInputType())))
                 .as("methods that have a field for a dry run")
                 .containsExactlyInAnyOrderElementsOf(named(DRY_FIELDS));
@@ -420,7 +422,7 @@ class DryRunMethodsTest {
         }
     }
 
-    /** AlterConfigs shares its handler with IncrementalAlterConfigs, and UpdateFeatures is not served. */
+    /** AlterConfigs shares its handler with IncrementalAlterConfigs. */
     private void checkKafka(SoftAssertions softly) throws Exception {
         assertThat(Stream.of(ApiKeys.values())
                         .filter(api -> api.hasValidVersion()
@@ -462,6 +464,13 @@ class DryRunMethodsTest {
                                     .all(),
                     "IncrementalAlterConfigs",
                             () -> kafka.incrementalAlterConfigs(settings, new AlterConfigsOptions().validateOnly(true))
+                                    .all(),
+                    "UpdateFeatures",
+                            () -> kafka.updateFeatures(
+                                            Map.of(
+                                                    "transaction.version",
+                                                    new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE)),
+                                            new UpdateFeaturesOptions().validateOnly(true))
                                     .all(),
                     "AlterClientQuotas",
                             () -> kafka.alterClientQuotas(

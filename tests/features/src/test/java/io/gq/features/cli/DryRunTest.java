@@ -346,8 +346,6 @@ class DryRunTest {
     void shouldChangeNothingAndEndLikeTheRealRun(@TempDir Path folder) throws Exception {
         SoftAssertions softly = new SoftAssertions();
         try (LocalBroker broker = new LocalBroker(folder)) {
-            // The coordinator's topic is created on first use, even by a read.
-            broker.run("gq-admin describe-group none");
             for (String step : COMMANDS.lines().toList()) {
                 String line =
                         step.substring(2).replace("FOLDER", folder.toString()).replace("LONG", "x".repeat(2_000));

@@ -102,8 +102,9 @@ class RestApiBenchmark {
                 new HttpSettings(new Address("127.0.0.1", 0), null, HttpSettings.Access.READ, List.of(), 10, 1 << 20),
                 new MonitoringPages(workers, () -> HealthReport.of(List.of()), Map.of()));
         try {
+            Backend backend = generatedBackend(workers);
             listener.serve(
-                    RestApi.create(generatedBackend(workers))::routes,
+                    RestApi.create(backend, backend)::routes,
                     new HttpEnvironment(
                             NODE,
                             () -> "cluster",
