@@ -139,9 +139,12 @@ public final class ControllerProposals {
      * @throws BrokerException UNSUPPORTED_VERSION below the feature level that the change needs
      */
     public Proposal changeSecurity(ClusterImage image, SecurityCommand change) {
-        int level = SecurityControl.needs(change).level();
-        ControllerCommand.Builder command =
-                command(image).setNeedsFeatureLevel(level).setChangeSecurity(change);
+        boolean bound = !change.getExpectedId().isEmpty() && image.featureLevel() >= Feature.NAMED_IDENTITIES.level();
+        int level = (bound ? Feature.NAMED_IDENTITIES : SecurityControl.needs(change)).level();
+        ControllerCommand.Builder command = command(image)
+                .setNeedsFeatureLevel(level)
+                .setChangeSecurity(
+                        bound ? change : change.toBuilder().clearExpectedId().build());
         return image.featureLevel() < level ? propose(image, command) : new Proposal(command.build(), image);
     }
 
@@ -330,11 +333,16 @@ public final class ControllerProposals {
 
     /** @throws BrokerException UNKNOWN_QUEUE */
     public Proposal deleteQueue(ClusterImage image, String name) {
+        DeleteQueueCommand.Builder deletion = DeleteQueueCommand.newBuilder().setName(name);
+        Feature needed = Feature.QUEUES;
+        if (image.featureLevel() >= Feature.NAMED_IDENTITIES.level()) {
+            needed = Feature.NAMED_IDENTITIES;
+            image.queue(name)
+                    .ifPresent(placed ->
+                            deletion.setQueueId(placed.queue().identity().id()));
+        }
         return propose(
-                image,
-                command(image)
-                        .setNeedsFeatureLevel(Feature.QUEUES.level())
-                        .setDeleteQueue(DeleteQueueCommand.newBuilder().setName(name)));
+                image, command(image).setNeedsFeatureLevel(needed.level()).setDeleteQueue(deletion));
     }
 
     /** @throws BrokerException UNKNOWN_TOPIC, UNKNOWN_TOPIC_ID */

@@ -439,10 +439,19 @@ public final class GroupCoordinator {
     }
 
     public CompletableFuture<Void> delete(String group) {
+        return delete(group, "");
+    }
+
+    /** @param expectedId that of {@code Identity.ofGroup}, or empty for any offsets */
+    public CompletableFuture<Void> delete(String group, String expectedId) {
         requireLeading();
-        return writer.write(CoordinatorCommand.newBuilder()
-                        .setDeleteGroup(DeleteGroup.newBuilder().setGroup(group)))
-                .thenAccept(Applied::orThrow);
+        CoordinatorCommand.Builder command = CoordinatorCommand.newBuilder();
+        DeleteGroup.Builder deletion = DeleteGroup.newBuilder().setGroup(group);
+        if (!expectedId.isEmpty() && catalog.get().features().has(Feature.NAMED_IDENTITIES)) {
+            command.setNeedsFeatureLevel(Feature.NAMED_IDENTITIES.level());
+            deletion.setExpectedId(expectedId);
+        }
+        return writer.write(command.setDeleteGroup(deletion)).thenAccept(Applied::orThrow);
     }
 
     private void requireConsumerGroup(String group) {

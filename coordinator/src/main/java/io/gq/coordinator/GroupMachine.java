@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.UnsupportedVersionException;
+import io.gq.core.service.Identity;
 import io.gq.proto.v1.AssignGeneration;
 import io.gq.proto.v1.AssignPartitions;
 import io.gq.proto.v1.BeginGeneration;
@@ -402,6 +403,13 @@ public final class GroupMachine implements GroupLookup {
         }
         if (command.getIdleSinceMs() != 0 && !before.idleSince(command.getIdleSinceMs())) {
             return Applied.refused(ErrorCode.INVALID_REQUEST, "Group '" + command.getGroup() + "' is no longer idle.");
+        }
+        if (!command.getExpectedId().isEmpty()) {
+            Identity found = Identity.ofGroup(command.getGroup(), Descriptions.positions(before));
+            if (!found.id().equals(command.getExpectedId())) {
+                return Applied.refused(
+                        ErrorCode.CONFLICT, String.valueOf(found.replaced().getMessage()));
+            }
         }
         groups.remove(command.getGroup());
         return Applied.DONE;

@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.service.Identity;
 import io.gq.core.service.ProducerIdService.ProducerIdentity;
 import io.gq.core.service.TransactionService;
 import io.gq.core.service.TransactionService.Producer;
@@ -251,6 +252,15 @@ public final class TransactionCoordinator {
     private CompletableFuture<Boolean> forceAbort(TransactionRecord open, String reason) {
         ForceAbort.Builder abort =
                 ForceAbort.newBuilder().setNumber(open.getNumber()).setReason(reason);
+        if (reason.equals(BY_OPERATOR) && catalog.get().features().has(Feature.NAMED_IDENTITIES)) {
+            ProducerEpoch producer = open.getProducer();
+            abort.setIdentity(Identity.ofTransaction(
+                            open.getTransactionalId(),
+                            producer.getProducerId(),
+                            producer.getEpoch(),
+                            open.getStartWallTimeMs())
+                    .id());
+        }
         return write(command(open.getTransactionalId()).setForceAbort(abort)).thenCompose(applied -> {
             if (applied.error() == ErrorCode.INVALID_TRANSACTION_STATE) {
                 return completedFuture(false);
@@ -348,10 +358,17 @@ public final class TransactionCoordinator {
     }
 
     private CompletableFuture<Applied> append(TransactionCommand.Builder command) {
-        Feature needed = command.getInit().getRenewProducerId() ? Feature.PRODUCER_ID_RENEWAL : Feature.TRANSACTIONS;
+
         return writer.write(CoordinatorCommand.newBuilder()
-                .setNeedsFeatureLevel(needed.level())
+                .setNeedsFeatureLevel(needs(command).level())
                 .setTransaction(command));
+    }
+
+    private static Feature needs(TransactionCommand.Builder command) {
+        if (!command.getForceAbort().getIdentity().isEmpty()) {
+            return Feature.NAMED_IDENTITIES;
+        }
+        return command.getInit().getRenewProducerId() ? Feature.PRODUCER_ID_RENEWAL : Feature.TRANSACTIONS;
     }
 
     private @Nullable TransactionRecord find(String id) {

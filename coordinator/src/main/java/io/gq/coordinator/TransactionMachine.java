@@ -209,7 +209,11 @@ final class TransactionMachine {
                 || before.getNumber() != command.getForceAbort().getNumber()) {
             return TransactionErrors.notOpen(before.getTransactionalId());
         }
-        return newEpoch(before.toBuilder().setPhase(PHASE_DECIDED), HANDOVER_FORCED_ABORT, command, timeMs);
+        TransactionRecord.Builder after = before.toBuilder().setPhase(PHASE_DECIDED);
+        if (!command.getForceAbort().getIdentity().isEmpty()) {
+            after.setAbortedIdentity(command.getForceAbort().getIdentity());
+        }
+        return newEpoch(after, HANDOVER_FORCED_ABORT, command, timeMs);
     }
 
     private Applied expire(TransactionRecord record, long idleSinceMs) {

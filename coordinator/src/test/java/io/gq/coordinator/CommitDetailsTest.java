@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.ClassicGroupService.Membership;
 import io.gq.core.service.GroupService.Offset;
+import io.gq.core.service.Identity;
 import io.gq.core.service.TransactionService.Producer;
 import io.gq.proto.v1.CoordinatorCommand;
 import io.gq.proto.v1.TransactionMarker;
 import io.gq.testing.Seeds;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,6 +63,24 @@ class CommitDetailsTest {
         shard.await(shard.leader().commit("g", "", 0, List.of(offset(0, 3, -1), offset(1, Offset.NONE, -1))));
 
         assertThat(shard.await(shard.leader().committed("g"))).containsExactly(offset(0, 3, -1));
+    }
+
+    @Test
+    void shouldNotDeleteAGroupBehindACommitThatIsInFlight() {
+        commit(false, List.of(WITH_EPOCH, SENTINEL));
+        String seen = identity();
+        CompletableFuture<?> inFlight = shard.leader().commit(CALLER, List.of(offset(0, 8, -1)));
+
+        assertFails(ErrorCode.CONFLICT, () -> shard.await(shard.leader().delete("g", seen)));
+
+        shard.await(inFlight);
+        shard.await(shard.leader().delete("g", identity()));
+        assertThat(shard.leader().list()).isEmpty();
+    }
+
+    private String identity() {
+        return Identity.ofGroup("g", shard.await(shard.leader().describe("g")).offsets())
+                .id();
     }
 
     private void commit(boolean transactional, List<Offset> offsets) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.ClassicGroupService.Membership;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.Identity;
 import io.gq.core.service.ProducerIdService.ProducerIdentity;
 import io.gq.core.service.TransactionService.Producer;
 import io.gq.core.service.TransactionService.Records;
@@ -316,6 +317,27 @@ class TransactionCoordinatorTest {
         shard.changeLeader();
 
         assertThat(shard.await(aborted)).isTrue();
+    }
+
+    @Test
+    void shouldRememberAnOperatorsAbortAcrossProducersAndLeadersFromFeatureLevel5() {
+        for (int level : List.of(4, 5)) {
+            shard.featureLevel(level);
+            Producer producer = init();
+            join(producer, 0);
+            String identity = Identity.ofTransaction(
+                            producer.transactionalId(),
+                            producer.producerId(),
+                            producer.epoch(),
+                            record().getStartWallTimeMs())
+                    .id();
+
+            assertThat(shard.await(coordinator().abort(record()))).isTrue();
+            join(init(), 0);
+            shard.changeLeader();
+
+            assertThat(record().getAbortedIdentity()).isEqualTo(level == 5 ? identity : "");
+        }
     }
 
     @Test

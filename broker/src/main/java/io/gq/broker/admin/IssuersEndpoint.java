@@ -42,13 +42,14 @@ public final class IssuersEndpoint extends IssuersGrpc.IssuersImplBase {
 
     @Override
     public void list(ListIssuersRequest request, StreamObserver<ListIssuersResponse> out) {
-        Answers.read(
-                out,
-                caller -> ListIssuersResponse.newBuilder()
-                        .addAllIssuers(issuers.list(caller).stream()
-                                .map(IssuersEndpoint::status)
-                                .toList())
-                        .build());
+        Answers.read(out, caller -> {
+            ListIssuersResponse.Builder response = ListIssuersResponse.newBuilder();
+            for (IssuerDescription found : issuers.list(caller)) {
+                String alias = found.issuer().alias();
+                response.addIssuers(status(found)).putIds(alias, issuers.idOf(alias));
+            }
+            return response.build();
+        });
     }
 
     @Override

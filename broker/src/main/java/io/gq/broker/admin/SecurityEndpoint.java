@@ -7,6 +7,7 @@ import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.Tenant;
 import io.gq.core.security.UserDescription;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.AclList;
 import io.gq.proto.v1.AlterQuotaRequest;
@@ -101,7 +102,12 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
         Answers.read(out, caller -> {
             ListUsersResponse.Builder response = ListUsersResponse.newBuilder();
             for (UserDescription user : admin.users(caller)) {
+                String name = user.user().name();
+                if (!request.getName().isEmpty() && !request.getName().equals(name)) {
+                    continue;
+                }
                 ListUsersResponse.Entry.Builder entry = response.addUsersBuilder()
+                        .setId(admin.idOf(Identity.Kind.USER, name))
                         .setUser(SecurityWire.user(user.user()))
                         .setTenant(user.tenant());
                 user.scramIterations()
@@ -205,6 +211,7 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
             for (Tenant tenant : admin.tenants(caller)) {
                 TenantUsage used = usage.apply(tenant);
                 response.addTenants(SecurityWire.tenant(tenant))
+                        .putIds(tenant.name(), admin.idOf(Identity.Kind.TENANT, tenant.name()))
                         .putUsage(
                                 tenant.name(),
                                 ListTenantsResponse.Usage.newBuilder()

@@ -6,8 +6,6 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.Wire;
 import io.gq.core.BrokerException;
 import io.gq.core.service.GroupService;
-import io.gq.core.service.Identity;
-import io.gq.core.service.Principal;
 import io.gq.proto.v1.AssignedPartitions;
 import io.gq.proto.v1.CommitGroupOffsetsRequest;
 import io.gq.proto.v1.CommitGroupOffsetsResponse;
@@ -35,7 +33,6 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The Groups service of the wire, call by call. */
@@ -207,24 +204,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
     public void delete(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> out) {
         Answers.respond(
                 out,
-                caller -> requireExpected(caller, request.getGroup())
-                        .thenCompose(same -> groups.delete(caller, request.getGroup())),
+                caller -> groups.delete(caller, request.getGroup()),
                 deleted -> DeleteGroupResponse.getDefaultInstance());
-    }
-
-    /** Compares the offsets that the caller may see, because it has seen no others. A group with members is not deleted anyway. */
-    private CompletableFuture<Void> requireExpected(Principal caller, String group) {
-        if (!caller.expects(Identity.Kind.GROUP)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return groups.describe(caller, group).thenAccept(found -> {
-            if (found.members().isEmpty()) {
-                caller.requireExpected(Identity.ofGroup(
-                        group,
-                        found.offsets().stream()
-                                .map(at ->
-                                        new Identity.GroupPosition(at.topic().value(), at.partition(), at.offset()))));
-            }
-        });
     }
 }

@@ -24,6 +24,7 @@ import io.gq.core.NodeId;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.GroupService.Offset;
 import io.gq.core.service.GroupView;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService.Listed;
 import io.gq.core.service.TransactionService.Description;
@@ -324,6 +325,9 @@ public final class ShardedGroupService implements GroupService {
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, String group) {
-        return at(group, coordinator -> coordinator.delete(group));
+        return at(
+                group,
+                coordinator -> coordinator.delete(
+                        group, principal.expectedId(Identity.Kind.GROUP, group).orElse("")));
     }
 }

@@ -193,8 +193,12 @@ final class LeaderQueueService implements QueueService {
     @Override
     public CompletableFuture<List<@Nullable BrokerException>> settle(
             Principal principal, String queue, List<Settlement> settlements) {
-        QueueImage image = queues.require(queue).queue();
-        principal.requireExpected(image.identity());
+        ClusterImage.PlacedQueue placed = queues.require(queue);
+        QueueImage image = placed.queue();
+        if (!principal.origin().expected().isEmpty()) { // workers expect nothing, and settle often
+            principal.requireExpected(placed.topic().identity());
+            principal.requireExpected(image.identity());
+        }
         mode.beforeChange();
         return new SettleCall(queues, image, settlements, false).start();
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 
 /** Routes requests about delayed records and schedules to the partitions that this broker leads. */
 final class PartitionScheduleService implements ScheduleService {
@@ -131,14 +132,17 @@ final class PartitionScheduleService implements ScheduleService {
 
     @Override
     public CompletableFuture<Listed> control(Principal principal, TopicSpec topic, String name, Control control) {
+        TopicSpec meant = router.expected(principal, topic);
         if (control != Control.FIRE) {
-            DelayedDispatcher deliveries = changing(leader(topic, NAMES_PARTITION));
-            return deliveries.control(name, control).thenApplyAsync(dueMs -> find(deliveries, name), reads);
+            HostedPartition replica = leader(meant, NAMES_PARTITION);
+            return changing(replica)
+                    .control(name, control, expectation(principal, replica, name))
+                    .thenApplyAsync(dueMs -> find(replica.deliveries(), name), reads);
         }
-        HostedPartition replica = writable(topic, NAMES_PARTITION);
+        HostedPartition replica = writable(meant, NAMES_PARTITION);
         tenants.checkRoom(replica.name().topic());
         return changing(replica)
-                .control(name, control)
+                .control(name, control, expectation(principal, replica, name))
                 .thenCompose(dueMs -> awaitFiring(replica.deliveries(), name, dueMs, FIRING_POLLS_MAX)
                         .exceptionally(failure -> {
                             // The firing is recorded, so the caller must not take this for a reason to retry.
@@ -176,17 +180,12 @@ final class PartitionScheduleService implements ScheduleService {
     @Override
     public CompletableFuture<Void> delete(Principal principal, TopicSpec topic, String name) {
         HostedPartition replica = leader(router.expected(principal, topic), NAMES_PARTITION);
-        if (!principal.expects(Identity.Kind.SCHEDULE)) {
-            return changing(replica).delete(name);
-        }
-        String qualified = Identity.scheduleName(replica.name().topic(), name);
-        return replica.deliveries().named(name, 1).thenCompose(first -> {
-            first.stream()
-                    .filter(found -> found.name().equals(name))
-                    .forEach(found -> principal.requireExpected(Identity.Kind.SCHEDULE.of(
-                            qualified, found.position().offset())));
-            return changing(replica).delete(name);
-        });
+        return changing(replica).delete(name, expectation(principal, replica, name));
+    }
+
+    private static LongConsumer expectation(Principal principal, HostedPartition replica, String name) {
+        return offset -> principal.requireExpected(
+                Identity.Kind.SCHEDULE.of(Identity.scheduleName(replica.name().topic(), name), offset));
     }
 
     private DelayedDispatcher changing(HostedPartition replica) {

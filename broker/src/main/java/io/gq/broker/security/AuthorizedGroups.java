@@ -4,6 +4,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicSpec;
 import java.util.List;
@@ -80,7 +81,21 @@ record AuthorizedGroups(Permissions permissions, GroupService service) implement
     @Override
     public CompletableFuture<Void> delete(Principal principal, String group) {
         check(principal, Operation.DELETE, group);
-        return service.delete(principal, group);
+        if (!principal.expects(Identity.Kind.GROUP)) {
+            return service.delete(principal, group);
+        }
+        return service.describe(principal, group)
+                .thenCompose(found -> service.delete(expectingAll(principal, found), group));
+    }
+
+    /** The caller has seen only the offsets that it may describe, whereas the coordinator compares all of them. */
+    private Principal expectingAll(Principal principal, Description found) {
+        if (!found.members().isEmpty()) {
+            return principal; // the members are the more useful reason to reject it
+        }
+        principal.requireExpected(
+                Identity.ofGroup(found.group(), permissions.visible(principal, found.offsets(), Offset::name)));
+        return principal.expecting(List.of(Identity.ofGroup(found.group(), found.offsets())));
     }
 
     private void check(Principal principal, Operation operation, String group) {

@@ -11,6 +11,7 @@ import io.gq.core.security.IssuerAdminService;
 import io.gq.core.security.IssuerDescription;
 import io.gq.core.security.Operation;
 import io.gq.core.security.TokenCheck;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.SecurityCommand;
 import java.time.Duration;
@@ -52,6 +53,11 @@ public record IssuerAdmin(
     public List<IssuerDescription> list(Principal caller) {
         requireDescribe(caller, "list-issuers");
         return state.image().issuers().stream().map(keys::describe).toList();
+    }
+
+    @Override
+    public String idOf(String alias) {
+        return state.image().identity(Identity.Kind.ISSUER, alias).id();
     }
 
     @Override

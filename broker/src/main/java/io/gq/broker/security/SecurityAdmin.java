@@ -24,6 +24,7 @@ import io.gq.core.security.Token;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
 import io.gq.core.security.UserDescription;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.AlterQuotaRequest;
 import io.gq.proto.v1.SecurityCommand;
@@ -333,6 +334,11 @@ public final class SecurityAdmin implements SecurityAdminService {
         AdminRights rights = rights(caller);
         rights.require(rights.onCluster(Operation.DESCRIBE) || rights.tenant().isPresent(), "list-tenants");
         return rights.tenant().map(List::of).orElseGet(() -> state.image().tenants());
+    }
+
+    @Override
+    public String idOf(Identity.Kind kind, String name) {
+        return state.image().identity(kind, name).id();
     }
 
     @Override

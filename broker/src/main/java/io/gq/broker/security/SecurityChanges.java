@@ -2,13 +2,16 @@ package io.gq.broker.security;
 
 import com.google.protobuf.ByteString;
 import io.gq.controller.image.SecurityImage;
+import io.gq.controller.security.SecurityIdentities;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.AuditSink;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.SecurityCommand;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -62,10 +65,23 @@ public final class SecurityChanges {
                 .setRequestId(random.nextLong())
                 .setSecret(ByteString.copyFrom(secret))
                 .build();
-        return controller
-                .apply(command)
+        return bound(action.caller(), command)
+                .thenCompose(controller)
                 .whenComplete((image, failure) -> record(action, failure))
                 .thenAccept(image -> {});
+    }
+
+    /** Names the object that the caller means, or else the present one, because the proposal is repeated after a lost response. */
+    private CompletableFuture<SecurityCommand> bound(Principal caller, SecurityCommand command) {
+        if (!caller.expects(Identity.Kind.QUOTA)
+                && SecurityIdentities.subject(SecurityImage.EMPTY, command).isEmpty()) {
+            return CompletableFuture.completedFuture(command);
+        }
+        return latest().thenApply(image -> SecurityIdentities.subject(image, command)
+                .flatMap(found -> caller.expectedId(found.kind(), found.name())
+                        .or(() -> Optional.of(found.id()).filter(id -> !id.equals(Identity.NONE))))
+                .map(id -> command.toBuilder().setExpectedId(id).build())
+                .orElse(command));
     }
 
     /** Completes with an image that holds every change made so far, through any broker. It logs nothing. */

@@ -146,9 +146,21 @@ record AuthorizedTransactions(Permissions permissions, TransactionService servic
     }
 
     @Override
+    public CompletableFuture<Description> describeForAbort(Principal principal, String transactionalId) {
+        return abortsAny(principal)
+                        || permissions
+                                .authorizer()
+                                .allows(principal, Operation.WRITE, Resource.transactionalId(transactionalId))
+                ? service.describe(principal, transactionalId).thenApply(found -> visible(principal, found))
+                : describe(principal, transactionalId);
+    }
+
+    @Override
     public CompletableFuture<List<PartitionProducer>> describeProducers(
             Principal principal, TopicSpec topic, int partition) {
-        boolean readable = permissions.checkListing(principal, topic);
+        // A caller who may abort any transaction must be able to name the one that it means.
+        boolean readable = (permissions.allows(principal, Operation.READ, topic) || !abortsAny(principal))
+                && permissions.checkListing(principal, topic);
         return service.describeProducers(principal, topic, partition)
                 .thenApply(producers -> producers.stream()
                         .filter(each -> readable || each.transactionStartOffset() >= 0)
@@ -160,7 +172,7 @@ record AuthorizedTransactions(Permissions permissions, TransactionService servic
     @Override
     public CompletableFuture<Boolean> abort(
             Principal principal, String transactionalId, Consumer<Description> further) {
-        if (permissions.authorizer().allows(principal, Operation.ALTER, Resource.CLUSTER)) {
+        if (abortsAny(principal)) {
             permissions.authorizer().check(principal, Operation.ALTER, Resource.CLUSTER); // for the audit log
             return service.abort(principal, transactionalId, further);
         }
@@ -176,7 +188,7 @@ record AuthorizedTransactions(Permissions permissions, TransactionService servic
             Principal principal, TopicSpec topic, int partition, long producerId, Consumer<String> further) {
         permissions.checkOrOwns(principal, Operation.ALTER, Resource.CLUSTER, topic);
         Consumer<String> check = transactionalId -> {
-            if (!permissions.authorizer().allows(principal, Operation.ALTER, Resource.CLUSTER)) {
+            if (!abortsAny(principal)) {
                 // An ACL that denies the transactional id also binds the topic's owner.
                 permissions.checkOrOwns(principal, Operation.WRITE, Resource.transactionalId(transactionalId), topic);
             }
@@ -249,6 +261,10 @@ record AuthorizedTransactions(Permissions permissions, TransactionService servic
                         producer.lastTimestampMs(),
                         producer.transactionStartOffset(),
                         "");
+    }
+
+    private boolean abortsAny(Principal principal) {
+        return permissions.authorizer().allows(principal, Operation.ALTER, Resource.CLUSTER);
     }
 
     private boolean mayDescribe(Principal principal, Resource resource) {

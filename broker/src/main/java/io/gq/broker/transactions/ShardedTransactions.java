@@ -245,6 +245,13 @@ final class ShardedTransactions implements TransactionService {
             }
             TransactionCoordinator coordinator = coordinator(transactionalId);
             return coordinator.describe(transactionalId).thenCompose(record -> {
+                // The check comes later, because an aborted transaction no longer names the topic that its caller owns.
+                if (principal
+                        .expectedId(Identity.Kind.TRANSACTION, transactionalId)
+                        .filter(id -> !id.isEmpty())
+                        .equals(Optional.of(record.getAbortedIdentity()))) {
+                    return CompletableFuture.completedFuture(true);
+                }
                 Description found = TransactionDescriptions.of(record, images.image());
                 check.accept(found);
                 if (found.state() == State.OPEN) {
@@ -259,20 +266,29 @@ final class ShardedTransactions implements TransactionService {
     @Override
     public CompletableFuture<Void> abortInPartition(
             Principal principal, TopicSpec topic, int partition, long producerId, Consumer<String> check) {
-        return deadline.run(() -> current(topic, partition).thenCompose(replica -> {
-            OpenTransaction open = replica.transactions().open(producerId);
-            if (open == null) {
-                throw new BrokerException(
-                        ErrorCode.INVALID_TRANSACTION_STATE,
-                        "Producer " + producerId + " has no open transaction in " + replica.name() + ".");
-            }
-            check.accept(open.transactionalId());
-            principal.requireExpected(Identity.Kind.PARTITION_TRANSACTION.of(
-                    Identity.transactionName(replica.name(), producerId), open.firstOffset()));
-            mode.beforeChange();
+        return deadline.run(() -> current(router.expected(principal, topic), partition)
+                .thenCompose(replica -> {
+                    String name = Identity.transactionName(replica.name(), producerId);
+                    if (principal
+                            .expectedId(Identity.Kind.PARTITION_TRANSACTION, name)
+                            .filter(offset -> offset.matches("\\d{1,18}")
+                                    && replica.transactions().isAborted(producerId, Long.parseLong(offset)))
+                            .isPresent()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    OpenTransaction open = replica.transactions().open(producerId);
+                    if (open == null) {
+                        throw new BrokerException(
+                                ErrorCode.INVALID_TRANSACTION_STATE,
+                                "Producer " + producerId + " has no open transaction in " + replica.name() + ".");
+                    }
+                    check.accept(open.transactionalId());
+                    principal.requireExpected(Identity.Kind.PARTITION_TRANSACTION.of(name, open.firstOffset()));
+                    mode.beforeChange();
 
-            return OrphanedTransactions.resolve(peers, replica, open, true).thenApply(written -> null);
-        }));
+                    return OrphanedTransactions.resolve(peers, replica, open, true)
+                            .thenApply(written -> null);
+                }));
     }
 
     private CompletableFuture<HostedPartition> current(TopicSpec topic, int partition) {

@@ -115,7 +115,11 @@ final class TransactionsEndpoint extends TransactionsGrpc.TransactionsImplBase {
     public void list(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> out) {
         respond(
                 out,
-                caller -> transactions.confirmList().thenApply(confirmed -> transactions.list(caller)),
+                caller -> request.getTransactionalId().isEmpty()
+                        ? transactions.confirmList().thenApply(confirmed -> transactions.list(caller))
+                        : transactions
+                                .describeForAbort(caller, request.getTransactionalId())
+                                .thenApply(List::of),
                 all -> ListTransactionsResponse.newBuilder()
                         .addAllTransactions(all.stream()
                                 .filter(each -> request.getIncludeIdle() || each.startTimeMs() >= 0)

@@ -7,6 +7,8 @@ import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.Tenant;
 import io.gq.core.security.Token;
+import io.gq.core.service.Identity;
+import io.gq.proto.v1.SecurityId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,8 @@ public final class SecurityImage {
     private PersistentMap<String, Tenant> tenants = PersistentMap.empty(Comparator.naturalOrder());
 
     private PersistentMap<String, Issuer> issuers = PersistentMap.empty(Comparator.naturalOrder());
+
+    private PersistentMap<String, SecurityId> ids = PersistentMap.empty(Comparator.naturalOrder());
 
     private SecurityImage() {}
 
@@ -112,6 +116,32 @@ public final class SecurityImage {
         return Issuer.aliasOf(name).flatMap(this::issuer);
     }
 
+    /** Identifies a user, tenant or issuer, or the fact that there is none with this name. */
+    public Identity identity(Identity.Kind kind, String name) {
+        if (!has(kind, name)) {
+            return kind.of(name, Identity.NONE);
+        }
+        SecurityId stored = ids.get(key(kind, name));
+        return kind.of(name, Long.toHexString(stored == null ? 0 : stored.getId()));
+    }
+
+    public boolean has(Identity.Kind kind, String name) {
+        return switch (kind) {
+            case USER -> accounts.contains(name);
+            case TENANT -> tenants.contains(name);
+            case ISSUER -> issuers.contains(name);
+            default -> throw new IllegalArgumentException("kind: " + kind + " (expected: USER, TENANT or ISSUER)");
+        };
+    }
+
+    List<SecurityId> ids() {
+        return ids.values();
+    }
+
+    private static String key(Identity.Kind kind, String name) {
+        return kind + ":" + name;
+    }
+
     /** The size of the largest of the tables of users, tokens, quotas and tenants. */
     public int largestTable() {
         return Math.max(Math.max(accounts.size(), tokens.size()), Math.max(quotas.size(), tenants.size()));
@@ -138,7 +168,10 @@ public final class SecurityImage {
     }
 
     public SecurityImage withoutAccount(String user) {
-        return copy(next -> next.accounts = accounts.without(user));
+        return copy(next -> {
+            next.accounts = accounts.without(user);
+            next.ids = ids.without(key(Identity.Kind.USER, user));
+        });
     }
 
     public SecurityImage withToken(StoredToken token) {
@@ -163,7 +196,10 @@ public final class SecurityImage {
     }
 
     public SecurityImage withoutTenant(String name) {
-        return copy(next -> next.tenants = tenants.without(name));
+        return copy(next -> {
+            next.tenants = tenants.without(name);
+            next.ids = ids.without(key(Identity.Kind.TENANT, name));
+        });
     }
 
     public SecurityImage withIssuer(Issuer issuer) {
@@ -171,7 +207,19 @@ public final class SecurityImage {
     }
 
     public SecurityImage withoutIssuer(String alias) {
-        return copy(next -> next.issuers = issuers.without(alias));
+        return copy(next -> {
+            next.issuers = issuers.without(alias);
+            next.ids = ids.without(key(Identity.Kind.ISSUER, alias));
+        });
+    }
+
+    public SecurityImage withId(Identity.Kind kind, String name, long id) {
+        return withId(
+                SecurityId.newBuilder().setObject(key(kind, name)).setId(id).build());
+    }
+
+    SecurityImage withId(SecurityId id) {
+        return copy(next -> next.ids = ids.with(id.getObject(), id));
     }
 
     private SecurityImage copy(Consumer<SecurityImage> change) {
@@ -185,6 +233,7 @@ public final class SecurityImage {
         next.quotas = quotas;
         next.tenants = tenants;
         next.issuers = issuers;
+        next.ids = ids;
         change.accept(next);
         return next;
     }

@@ -24,6 +24,7 @@ import io.gq.proto.v1.IssuerInfo;
 import io.gq.proto.v1.QuotaEntityInfo;
 import io.gq.proto.v1.QuotaInfo;
 import io.gq.proto.v1.ScramRecord;
+import io.gq.proto.v1.SecurityId;
 import io.gq.proto.v1.SecurityRecord;
 import io.gq.proto.v1.TenantInfo;
 import io.gq.proto.v1.TokenInfo;
@@ -54,6 +55,7 @@ public final class SecurityWire {
                 .addAllTenants(
                         image.tenants().stream().map(SecurityWire::tenant).toList())
                 .addAllIssuers(image.issuers().stream().map(IssuerWire::encode).toList())
+                .addAllIds(image.ids())
                 .build();
     }
 
@@ -76,6 +78,9 @@ public final class SecurityWire {
         }
         for (IssuerInfo issuer : stored.getIssuersList()) {
             image = image.withIssuer(IssuerWire.decode(issuer));
+        }
+        for (SecurityId id : stored.getIdsList()) {
+            image = image.withId(id);
         }
         return stored.getMode().isEmpty() ? image : image.withMode(SecurityMode.parse(stored.getMode()));
     }

@@ -54,7 +54,11 @@ public final class SecurityControl {
             if (after == before) {
                 return image;
             }
+            SecurityIdentities.requireExpected(before, command);
             checkLimits(after);
+            if (image.featureLevel() >= Feature.NAMED_IDENTITIES.level()) {
+                after = SecurityIdentities.assign(before, after, command);
+            }
             return image.change(timestampMs)
                     .security(after.withRequest(command.getRequestId(), command.getSecret()))
                     .build();

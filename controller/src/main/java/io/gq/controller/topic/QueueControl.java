@@ -7,6 +7,7 @@ import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.image.Wire;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.Identity;
 import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.DeleteQueueCommand;
 import io.gq.proto.v1.PutQueueCommand;
@@ -103,6 +104,11 @@ public final class QueueControl {
         PlacedQueue present = image.queue(command.getName()).orElse(null);
         if (present == null) {
             return Decision.refused(image, ErrorCode.UNKNOWN_QUEUE, "queue '" + command.getName() + "' does not exist");
+        }
+        Identity found = present.queue().identity();
+        if (!command.getQueueId().isEmpty() && !command.getQueueId().equals(found.id())) {
+            return Decision.refused(
+                    image, ErrorCode.CONFLICT, String.valueOf(found.replaced().getMessage()));
         }
         List<QueueImage> queues = new ArrayList<>(present.topic().queues());
         queues.remove(present.queue());

@@ -3,6 +3,8 @@ package io.gq.controller.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.gq.controller.ControllerConfig;
+import io.gq.controller.ControllerProposals;
 import io.gq.controller.image.Account;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
@@ -12,6 +14,7 @@ import io.gq.controller.image.SecurityImage;
 import io.gq.controller.image.SecurityWire;
 import io.gq.controller.image.StoredToken;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.security.Acl;
@@ -26,17 +29,21 @@ import io.gq.core.security.Tenant;
 import io.gq.core.security.Token;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
+import io.gq.core.service.Identity;
 import io.gq.proto.v1.AclBinding;
 import io.gq.proto.v1.AclList;
 import io.gq.proto.v1.AlterQuotaRequest;
+import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.SecurityCommand;
 import io.gq.proto.v1.SecurityRecord;
 import io.gq.proto.v1.TokenRecord;
 import io.gq.proto.v1.UserRecord;
+import io.gq.testing.ManualClock;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -208,6 +215,49 @@ class SecurityControlTest {
                 .build();
 
         assertRejected(command().setRestore(saved), ErrorCode.UNKNOWN_USER);
+    }
+
+    @Test
+    void shouldRejectARepeatedCommandOnceItsObjectHasASuccessor() {
+        image = image.change(1)
+                .featureLevel(Feature.NAMED_IDENTITIES.level() - 1)
+                .build();
+        populate();
+        assertThat(image.security().identity(Identity.Kind.USER, "ann").id()).isEqualTo("0");
+        image = image.change(1).featureLevel(Feature.NAMED_IDENTITIES.level()).build();
+
+        for (int generation = 0; generation < 2; generation++) {
+            String user = image.security().identity(Identity.Kind.USER, "ann").id();
+            String tenant =
+                    image.security().identity(Identity.Kind.TENANT, "acme").id();
+            accept(command()
+                    .setAlterUser(SecurityWire.change("ann", UserChange.disable(true)))
+                    .setExpectedId(user));
+            accept(command().setDeleteUser("ann").setExpectedId(user));
+            accept(command().setDeleteTenant("acme").setExpectedId(tenant));
+            accept(command().setRestore(SecurityRecord.newBuilder().addUsers(account(User.named("ann")))));
+            accept(command().setPutTenant(SecurityWire.tenant(new Tenant("acme", 1, 2, 3))));
+            image = ClusterImageCodec.decode(ByteBuffer.wrap(ClusterImageCodec.encode(image)));
+
+            assertRejected(command().setDeleteUser("ann").setExpectedId(user), ErrorCode.CONFLICT);
+            assertRejected(command().setDeleteTenant("acme").setExpectedId(tenant), ErrorCode.CONFLICT);
+        }
+    }
+
+    @Test
+    void shouldKeepTheExpectationOutOfTheLogUntilTheUpgradeIsFinalized() {
+        ControllerProposals proposals =
+                new ControllerProposals(new ManualClock(), new SplittableRandom(1), ControllerConfig.defaults());
+        SecurityCommand deletion =
+                command().setDeleteUser("ann").setExpectedId("0").build();
+        for (int level : List.of(4, 5)) {
+            ControllerCommand logged = proposals
+                    .changeSecurity(image.change(1).featureLevel(level).build(), deletion)
+                    .command();
+
+            assertThat(logged.getNeedsFeatureLevel()).isEqualTo(level == 5 ? 5 : 3);
+            assertThat(logged.getChangeSecurity().getExpectedId()).isEqualTo(level == 5 ? "0" : "");
+        }
     }
 
     private void populate() {

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.controller.ControllerConfig;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.NewTopic;
+import io.gq.controller.Proposal;
 import io.gq.controller.TestCluster;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImageCodec;
 import io.gq.controller.image.QueueImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.QueueId;
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
@@ -137,6 +139,27 @@ class QueueControlTest {
 
         ClusterImage stored = ClusterImageCodec.decode(ByteBuffer.wrap(ClusterImageCodec.encode(after)));
         assertThat(stored.queue("a").orElseThrow().queue()).isEqualTo(original.withPolicy(POLICY.withPaused(true)));
+    }
+
+    @Test
+    void shouldNotDeleteASuccessorWithARepeatedCommand() {
+        ClusterImage one = with(
+                image.change(1).featureLevel(Feature.NAMED_IDENTITIES.level()).build(), "a");
+        Proposal deletion = proposals.deleteQueue(one, "a");
+
+        assertThat(QueueControl.delete(
+                                with(deletion.preview(), "a"),
+                                deletion.command().getDeleteQueue(),
+                                1)
+                        .error())
+                .isEqualTo(ErrorCode.CONFLICT);
+        assertThat(proposals
+                        .deleteQueue(with(image.change(1).featureLevel(4).build(), "a"), "a")
+                        .command()
+                        .getDeleteQueue()
+                        .getQueueId())
+                .as("below the feature level")
+                .isEmpty();
     }
 
     @Test

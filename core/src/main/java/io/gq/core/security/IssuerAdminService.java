@@ -24,6 +24,11 @@ public interface IssuerAdminService {
     /** Sorted by alias. Needs the permission to describe the cluster. */
     List<IssuerDescription> list(Principal caller);
 
+    /** As {@link SecurityAdminService#idOf}. */
+    default String idOf(String alias) {
+        return "";
+    }
+
     /** Verifies a JWT without logging in. Needs the permission to describe the cluster, and a confidential connection. */
     CompletableFuture<TokenCheck> check(Principal caller, String token);
 }

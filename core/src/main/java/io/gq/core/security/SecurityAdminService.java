@@ -1,5 +1,6 @@
 package io.gq.core.security;
 
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -82,6 +83,11 @@ public interface SecurityAdminService {
 
     /** A tenant's user sees that tenant alone. */
     List<Tenant> tenants(Principal caller);
+
+    /** Returns the {@link Identity#id} of a user, tenant or issuer that was listed for the caller; empty if the service keeps no ids. */
+    default String idOf(Identity.Kind kind, String name) {
+        return "";
+    }
 
     /**
      * Adds the users, tokens, ACLs, quotas and tenants of a backup that do not exist. Only for superusers and brokers. A retry is safe.

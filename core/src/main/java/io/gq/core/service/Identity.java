@@ -5,9 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.security.Quota;
+import io.gq.core.security.QuotaEntity;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +25,9 @@ public record Identity(Kind kind, String name, String id) {
     /** The gRPC header that carries an {@linkplain #encode encoded} identity. */
     public static final String HEADER = "gq-expected";
 
+    /** The id of an object that does not exist, so that one that is created later is not taken for the one that was meant. */
+    public static final String NONE = "none";
+
     public enum Kind {
         TOPIC,
         QUEUE,
@@ -28,7 +35,11 @@ public record Identity(Kind kind, String name, String id) {
         GROUP,
         SCHEDULE,
         TRANSACTION,
-        PARTITION_TRANSACTION;
+        PARTITION_TRANSACTION,
+        USER,
+        TENANT,
+        ISSUER,
+        QUOTA;
 
         public Identity of(String name, Object id) {
             return new Identity(this, name, id.toString());
@@ -40,12 +51,27 @@ public record Identity(Kind kind, String name, String id) {
         return Kind.TRANSACTION.of(transactionalId, producerId + "-" + epoch + "-" + startTimeMs);
     }
 
-    /** A group has no id, so it is known by the offsets that its deletion would destroy. */
+    /** A group has no id, so it is known by the offsets that its deletion would destroy. Log commands hold this hash, so it must not change. */
     public static Identity ofGroup(String group, Stream<GroupPosition> offsets) {
-        String all = offsets.map(at -> at.topic() + "/" + at.partition() + "/" + at.offset())
-                .sorted()
-                .collect(Collectors.joining(" "));
-        return Kind.GROUP.of(group, UUID.nameUUIDFromBytes(all.getBytes(UTF_8)));
+        return Kind.GROUP.of(group, hash(offsets.map(at -> at.topic() + "/" + at.partition() + "/" + at.offset())));
+    }
+
+    public static Identity ofGroup(String group, List<GroupService.Offset> offsets) {
+        return ofGroup(
+                group, offsets.stream().map(at -> new GroupPosition(at.topic().value(), at.partition(), at.offset())));
+    }
+
+    /** A quota is known by its limits. Log commands hold this hash, so it must not change. */
+    public static Identity ofQuota(Quota quota) {
+        return Kind.QUOTA.of(
+                quotaName(quota.entity()),
+                hash(quota.limits().entrySet().stream()
+                        .map(limit -> limit.getKey() + "=" + Double.doubleToLongBits(limit.getValue()))));
+    }
+
+    private static UUID hash(Stream<String> parts) {
+        return UUID.nameUUIDFromBytes(
+                parts.sorted().collect(Collectors.joining(" ")).getBytes(UTF_8));
     }
 
     public record GroupPosition(UUID topic, int partition, long offset) {}
@@ -56,6 +82,12 @@ public record Identity(Kind kind, String name, String id) {
 
     public static String transactionName(TopicPartition partition, long producerId) {
         return partition + "/" + producerId;
+    }
+
+    public static String quotaName(QuotaEntity entity) {
+        return Stream.of(entity.user(), entity.clientId(), entity.ip())
+                .map(part -> Objects.toString(part, ""))
+                .collect(Collectors.joining("/"));
     }
 
     /** Returns ASCII text such as {@code topic:orders:ID}. */
@@ -77,20 +109,20 @@ public record Identity(Kind kind, String name, String id) {
                 ErrorCode.INVALID_REQUEST, "%s: '%.100s' (expected: KIND:NAME:ID)".formatted(HEADER, text));
     }
 
-    /** Whether both are for the same name, but not for the same object. */
-    boolean contradicts(Identity other) {
-        return kind == other.kind && name.equals(other.name) && !id.equals(other.id);
-    }
-
-    BrokerException replaced() {
+    /** The CONFLICT that a request for another object with this name fails with. */
+    public BrokerException replaced() {
         String what = switch (kind) {
             case TOPIC -> "Topic '%s' was deleted and created again";
             case QUEUE -> "Queue '%s' was deleted and created again";
             case ROUTE -> "Route '%s' was deleted and created again";
             case GROUP -> "The offsets of group '%s' have changed";
-            case SCHEDULE -> "Schedule '%s' was replaced";
+            case SCHEDULE -> "Schedule '%s' was deleted and created again";
             case TRANSACTION -> "Transactional id '%s' has started another transaction";
             case PARTITION_TRANSACTION -> "Producer '%s' has started another transaction";
+            case USER -> "User '%s' was deleted and created again";
+            case TENANT -> "Tenant '%s' was deleted and created again";
+            case ISSUER -> "Issuer '%s' was created or deleted";
+            case QUOTA -> "The limits of the quota '%s' have changed";
         };
         return new BrokerException(
                 ErrorCode.CONFLICT, what.formatted(name) + " since it was looked up, so the request was rejected.");

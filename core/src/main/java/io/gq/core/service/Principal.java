@@ -2,6 +2,8 @@ package io.gq.core.service;
 
 import io.gq.core.BrokerException;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Who calls, and from where. Every call carries one and passes one authorizer.
@@ -65,11 +67,20 @@ public record Principal(
      * @throws BrokerException CONFLICT if the call is meant for another object with that name
      */
     public void requireExpected(Identity found) {
-        for (Identity expected : origin.expected()) {
-            if (expected.contradicts(found)) {
-                throw found.replaced();
-            }
+        if (expectedIds(found.kind(), found.name()).anyMatch(id -> !id.equals(found.id()))) {
+            throw found.replaced();
         }
+    }
+
+    /** The id that the call expects, for a service that leaves the comparison to a log command. */
+    public Optional<String> expectedId(Identity.Kind kind, String object) {
+        return expectedIds(kind, object).findFirst();
+    }
+
+    private Stream<String> expectedIds(Identity.Kind kind, String object) {
+        return origin.expected().stream()
+                .filter(expected -> expected.kind() == kind && expected.name().equals(object))
+                .map(Identity::id);
     }
 
     public boolean isAnonymous() {

@@ -208,13 +208,19 @@ public interface TransactionService {
     /** Fails with UNKNOWN_TRANSACTIONAL_ID if the id does not exist. */
     CompletableFuture<Description> describe(Principal principal, String transactionalId);
 
+    /** Like {@link #describe}, and also for a caller who may only abort the transaction, so that it can name the one that it means. */
+    default CompletableFuture<Description> describeForAbort(Principal principal, String transactionalId) {
+        return describe(principal, transactionalId);
+    }
+
     /** This broker must lead the partition. */
     CompletableFuture<List<PartitionProducer>> describeProducers(Principal principal, TopicSpec topic, int partition);
 
     /**
      * Aborts the open transaction for an operator, and completes when the abort is complete.
      *
-     * @return false if no transaction was open; CONFLICT if the principal expects another than the open one
+     * @return false if no transaction was open; CONFLICT if the principal expects another than the open one; true again if it expects the
+     *     one that an operator aborted last
      */
     default CompletableFuture<Boolean> abort(Principal principal, String transactionalId) {
         return abort(principal, transactionalId, transaction -> {});
@@ -232,6 +238,7 @@ public interface TransactionService {
      * all of it is aborted. Otherwise, as after a recovery with data loss, only this partition's records are.
      *
      * <p>Fails with INVALID_TRANSACTION_STATE if the producer has no open transaction here, or if it is already being committed.
+     * Succeeds if the principal expects a transaction that has been aborted.
      */
     default CompletableFuture<Void> abortInPartition(
             Principal principal, TopicSpec topic, int partition, long producerId) {

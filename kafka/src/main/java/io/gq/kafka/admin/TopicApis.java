@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.core.NodeId;
 import io.gq.core.TopicName;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
@@ -248,7 +249,8 @@ public final class TopicApis {
         TopicDescription topic = named.name() == null
                 ? env.topics().byId(principal, named.topicId())
                 : env.topics().byName(principal, named.name());
-        return topics.delete(principal, topic.name(), Duration.ZERO)
+        Principal bound = principal.expecting(List.of(Identity.Kind.TOPIC.of(topic.name(), topic.id())));
+        return topics.delete(named.name() == null ? bound : principal, topic.name(), Duration.ZERO)
                 .thenApply(done ->
                         new DeletableTopicResult().setName(topic.name()).setTopicId(TopicLookup.uuid(topic.id())));
     }

@@ -59,11 +59,29 @@ class PartitionScheduleTest {
         partition.pass(100);
         assertThat(put("n", 0, every("v3", 5_000)).join().dueMs()).isEqualTo(partition.clock.millis() + 5_000);
         partition.pass(5_000);
-        partition.dispatcher.delete("n").join();
+        partition.dispatcher.delete("n", any -> {}).join();
         partition.pass(5_000);
 
         assertThat(partition.values()).containsExactly("v2", "v3");
-        assertFails(partition.dispatcher.delete("n"), ErrorCode.UNKNOWN_SCHEDULE);
+        assertFails(partition.dispatcher.delete("n", any -> {}), ErrorCode.UNKNOWN_SCHEDULE);
+    }
+
+    @Test
+    void shouldCheckTheScheduleThatTheDeletionWouldRemove() {
+        long seen = put("n", 0, every("v1", 1_000)).join().offset();
+        CompletableFuture<?> replaced =
+                CompletableFuture.allOf(partition.dispatcher.delete("n", any -> {}), put("n", 0, every("v2", 1_000)));
+
+        assertFails(
+                partition.dispatcher.delete("n", offset -> {
+                    if (offset != seen) {
+                        throw new BrokerException(ErrorCode.CONFLICT, "Another schedule has the name.");
+                    }
+                }),
+                ErrorCode.CONFLICT);
+
+        assertThat(replaced).isCompleted();
+        assertThat(partition.dispatcher.records().named("n")).isPresent();
     }
 
     /** The SDK repeats a put whose response was lost. */
@@ -86,7 +104,7 @@ class PartitionScheduleTest {
     void shouldReportNothingAsAbsentThatANewLeaderMayHave() {
         partition.group.barrier = CompletableFuture.failedFuture(new BrokerException(ErrorCode.TIMEOUT, "no majority"));
 
-        assertFails(partition.dispatcher.delete("n"), ErrorCode.LEADER_NOT_AVAILABLE);
+        assertFails(partition.dispatcher.delete("n", any -> {}), ErrorCode.LEADER_NOT_AVAILABLE);
         assertFails(partition.dispatcher.cancel(7), ErrorCode.LEADER_NOT_AVAILABLE);
         assertFails(partition.dispatcher.cancelByKey(ByteBuffer.allocate(1), 0), ErrorCode.LEADER_NOT_AVAILABLE);
         assertFails(partition.dispatcher.cancelAll(), ErrorCode.LEADER_NOT_AVAILABLE);

@@ -36,7 +36,7 @@ class ScheduleControlTest {
     }
 
     private void control(Control control) {
-        partition.dispatcher.control("n", control).join();
+        partition.dispatcher.control("n", control, any -> {}).join();
     }
 
     private void pass(int seconds) {
@@ -62,7 +62,7 @@ class ScheduleControlTest {
         put(target, 10_000);
         pass(13);
         control(Control.FIRE);
-        assertFails(partition.dispatcher.control("n", Control.FIRE), ErrorCode.NOT_READY);
+        assertFails(partition.dispatcher.control("n", Control.FIRE, any -> {}), ErrorCode.NOT_READY);
         pass(9);
         control(Control.PAUSE);
         put(target, 10_000);
@@ -107,7 +107,7 @@ class ScheduleControlTest {
         put(0, 1_000);
         pass(1);
 
-        assertFails(partition.dispatcher.control("n", Control.PAUSE), ErrorCode.UNSUPPORTED_VERSION);
+        assertFails(partition.dispatcher.control("n", Control.PAUSE, any -> {}), ErrorCode.UNSUPPORTED_VERSION);
         assertThat(status()).isEqualTo(Status.NONE);
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /** Carries out the requests of clients that change waiting records. Thread-safe. */
@@ -133,7 +134,7 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
     }
 
     /** Returns the changed entry, or nothing if the schedule does not exist. */
-    CompletableFuture<Optional<DelayEntry>> control(String name, ScheduleService.Control control) {
+    CompletableFuture<Optional<DelayEntry>> control(String name, ScheduleService.Control control, LongConsumer check) {
         return proposer.submit(draft -> {
             checkStatusSupported();
             ScheduleDefinition.checkName(name);
@@ -141,6 +142,7 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
             if (entry == null) {
                 return Optional.empty();
             }
+            check.accept(entry.id());
             long nowMs = outside.now()
                     .get()
                     .orElseThrow(
@@ -163,11 +165,12 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
     }
 
     /** Returns whether the schedule existed. */
-    CompletableFuture<Boolean> delete(String name) {
+    CompletableFuture<Boolean> delete(String name, LongConsumer check) {
         return proposer.submit(draft -> {
             ScheduleDefinition.checkName(name);
             DelayEntry entry = machine.delays().read(index -> index.named(name));
             if (entry != null) {
+                check.accept(entry.id());
                 draft.remove(entry.id());
             }
             return entry != null;

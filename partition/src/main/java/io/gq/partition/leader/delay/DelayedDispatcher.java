@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -249,9 +250,13 @@ public final class DelayedDispatcher {
         var unused = requests.definition(name, partition, batch, skipIfOpen);
     }
 
-    /** As {@link ScheduleService#control}, but does not wait for a firing. Returns the schedule's due time, which for FIRE is that of the firing. */
-    public CompletableFuture<Long> control(String name, ScheduleService.Control control) {
-        return confirmed(() -> requests.control(name, control))
+    /**
+     * As {@link ScheduleService#control}, but does not wait for a firing. Returns the schedule's due time, which for FIRE is that of the firing.
+     *
+     * @param check as for {@link #delete}
+     */
+    public CompletableFuture<Long> control(String name, ScheduleService.Control control, LongConsumer check) {
+        return confirmed(() -> requests.control(name, control, check))
                 .thenApply(entry -> entry.orElseThrow(() -> unknownName(name)).dueMs());
     }
 
@@ -269,9 +274,13 @@ public final class DelayedDispatcher {
         return new BrokerException(ErrorCode.UNKNOWN_SCHEDULE, "The topic has no schedule named '" + name + "'.");
     }
 
-    /** As {@link ScheduleService#delete}. */
-    public CompletableFuture<Void> delete(String name) {
-        return confirmed(() -> requests.delete(name)).thenAccept(existed -> {
+    /**
+     * As {@link ScheduleService#delete}.
+     *
+     * @param check receives the schedule's offset while no other change can intervene, and throws to reject the call
+     */
+    public CompletableFuture<Void> delete(String name, LongConsumer check) {
+        return confirmed(() -> requests.delete(name, check)).thenAccept(existed -> {
             if (!existed) {
                 throw unknownName(name);
             }

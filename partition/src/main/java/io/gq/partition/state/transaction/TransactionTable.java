@@ -166,12 +166,16 @@ public final class TransactionTable implements FeatureTable {
 
     /** Whether a batch between the log start and the last stable offset was aborted. May read the disk. */
     public boolean isAborted(RecordBatch batch) {
-        if (!batch.transactional() || batch.baseOffset() >= abortedEnd) {
+        return batch.transactional() && isAborted(batch.producerId(), batch.baseOffset());
+    }
+
+    /** Whether the producer's transaction that includes the offset was aborted. May read the disk. */
+    public boolean isAborted(long producerId, long offset) {
+        if (offset >= abortedEnd) {
             return false;
         }
-        Row next = rows.first(
-                abortedKey(batch.producerId(), batch.baseOffset()), abortedKey(batch.producerId(), Long.MAX_VALUE));
-        return next != null && new Decoder(next.value()).i64() <= batch.baseOffset();
+        Row next = rows.first(abortedKey(producerId, offset), abortedKey(producerId, Long.MAX_VALUE));
+        return next != null && new Decoder(next.value()).i64() <= offset;
     }
 
     /** Whether an aborted transaction ends at this offset. Reads the disk only below {@link #abortedEnd}. */
