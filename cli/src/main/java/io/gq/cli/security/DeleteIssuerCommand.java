@@ -47,7 +47,10 @@ public final class DeleteIssuerCommand extends SecurityCommand {
         if (dryRun.requested()) {
             return planned(change(security));
         }
-        confirmation.require(terminal, () -> change(security));
+        confirmation.require(terminal, () -> {
+            pins().issuer(alias);
+            return change(security);
+        });
         security.issuers().delete(alias);
         done(Map.of("deleted", alias), "Deleted issuer " + alias + ".");
         return ExitCodes.OK;

@@ -51,6 +51,7 @@ public final class DeleteQuotaCommand extends SecurityCommand {
             rehearse(dry -> dry.alterQuota(entity, Map.of(), limits));
             return planned(change(security, entity));
         }
+        pins().quota(entity); // also without a prompt, so that a retry spares limits that were set meanwhile
         confirmation.require(terminal, () -> change(security, entity));
         security.alterQuota(entity, Map.of(), limits);
         done(

@@ -45,7 +45,10 @@ public final class DeleteTenantCommand extends SecurityCommand {
             rehearse(dry -> dry.deleteTenant(name));
             return planned(change(security));
         }
-        confirmation.require(terminal, () -> change(security));
+        confirmation.require(terminal, () -> {
+            pins().tenant(name);
+            return change(security);
+        });
         security.deleteTenant(name);
         done(Map.of("deleted", name), "deleted tenant " + name);
         return ExitCodes.OK;

@@ -50,7 +50,10 @@ public final class DeleteUserCommand extends SecurityCommand {
             rehearse(dry -> dry.deleteUser(name));
             return planned(change(security));
         }
-        confirmation.require(terminal, () -> change(security));
+        confirmation.require(terminal, () -> {
+            pins().user(name);
+            return change(security);
+        });
 
         security.deleteUser(name);
         done(Map.of("user", name), "Deleted user " + name + ".");

@@ -40,6 +40,9 @@ import picocli.CommandLine.Parameters;
         examples = {"gq-admin revoke alice --operation write --topic orders", "gq-admin revoke alice --all"})
 public final class RevokeCommand extends SecurityCommand {
 
+    /** Per request. */
+    private static final int FILTERS_MAX = 1_000;
+
     @Parameters(
             paramLabel = "PRINCIPAL",
             description = "A user's name, Role:NAME, or * for every user who has logged in.")
@@ -109,19 +112,38 @@ public final class RevokeCommand extends SecurityCommand {
         }
         if (dryRun.requested()) {
             rehearse(dry -> dry.deleteAcls(filters));
-            return planned(change(security, who, filters));
+            return planned(change(who, matching(security, filters)));
         }
-        confirmation.require(terminal, () -> change(security, who, filters));
-        List<Acl> removed = nonEmpty(security.deleteAcls(filters));
+        List<Acl> shown = new ArrayList<>();
+        confirmation.require(terminal, () -> {
+            shown.addAll(matching(security, filters));
+            return change(who, shown);
+        });
+        List<Acl> removed = nonEmpty(shown.isEmpty() ? security.deleteAcls(filters) : deleteExactly(security, shown));
         reply(AclOptions.json(removed), AclOptions.text(removed));
         return ExitCodes.OK;
     }
 
-    private static Change change(Security security, String principal, List<AclFilter> filters) {
-        List<Acl> matching = nonEmpty(filters.stream()
+    private static List<Acl> deleteExactly(Security security, List<Acl> acls) {
+        List<Acl> removed = new ArrayList<>();
+        for (int from = 0; from < acls.size(); from += FILTERS_MAX) {
+            removed.addAll(security.deleteAcls(acls.stream()
+                    .skip(from)
+                    .limit(FILTERS_MAX)
+                    .map(AclFilter::of)
+                    .toList()));
+        }
+        return removed;
+    }
+
+    private static List<Acl> matching(Security security, List<AclFilter> filters) {
+        return nonEmpty(filters.stream()
                 .flatMap(filter -> security.acls(filter).stream())
                 .distinct()
                 .toList());
+    }
+
+    private static Change change(String principal, List<Acl> matching) {
         return new Change("remove ACLs of " + principal)
                 .withNames("ACL", matching.stream().map(AclOptions::summary).toList());
     }

@@ -56,6 +56,7 @@ public final class SetIssuerCommand extends SecurityCommand {
 
     @Override
     int run(Security security) {
+        pins().issuer(alias); // the settings that are omitted come from this issuer
         Optional<Issuer> before = security.issuers().list().stream()
                 .map(IssuerDescription::issuer)
                 .filter(issuer -> issuer.alias().equals(alias))

@@ -51,7 +51,10 @@ public final class SetPasswordCommand extends SecurityCommand {
                 rehearse(dry -> dry.setPassword(name, secret));
                 return planned(change());
             }
-            confirmation.require(terminal, this::change);
+            confirmation.require(terminal, () -> {
+                pins().user(name);
+                return change();
+            });
             String changed = "Changed the password of " + name + ".";
             if (password.generated()) {
                 output.set(secret, terminal, () -> security.setPassword(name, secret));

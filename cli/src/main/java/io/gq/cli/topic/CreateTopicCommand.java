@@ -1,16 +1,18 @@
 package io.gq.cli.topic;
 
-import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Shown;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
+import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.admin.TopicDescription;
+import io.gq.client.queue.Queues;
 import io.gq.core.ErrorCode;
 import java.time.Duration;
 import java.util.Map;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {"Create a topic.", "Waits until all of its partitions accept writes."})
 @CommandHelp(subject = Subject.TOPICS, examples = "gq-admin create-topic logs --partitions 3 --config retention_ms=12h")
-public final class CreateTopicCommand extends AdminCommand {
+public final class CreateTopicCommand extends ClientCommand {
 
     /** For the leaders of hundreds of partitions. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -63,7 +65,8 @@ public final class CreateTopicCommand extends AdminCommand {
     }
 
     @Override
-    protected int run(Admin admin) {
+    protected int run(GqClient client, Duration limit) {
+        Admin admin = client.admin().within(limit);
         if (partitions < 0 || replicas < 0) {
             throw new UsageException("--partitions: " + partitions + ", --replicas: " + replicas
                     + " (expected: >= 1 each, or 0 for the cluster's default)");
@@ -81,6 +84,19 @@ public final class CreateTopicCommand extends AdminCommand {
             note = "already exists, unchanged: ";
         }
         reply(Shown.json(made), note + Shown.text(made, config.keySet()));
+        remarkOnDeadLetters(client.queues().within(limit));
         return ExitCodes.OK;
+    }
+
+    /** A queue names its dead-letter topic, and so also writes to one that was created for another purpose. */
+    private void remarkOnDeadLetters(Queues queues) {
+        try {
+            queues.list().stream()
+                    .filter(queue -> queue.deadLetterTopic().equals(name))
+                    .forEach(queue -> common.remark(
+                            terminal, "Queue " + queue.name() + " writes its dead letters to this topic."));
+        } catch (GqException e) {
+            // The topic is already created, so the command must not fail.
+        }
     }
 }

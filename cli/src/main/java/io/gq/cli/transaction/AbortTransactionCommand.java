@@ -105,11 +105,7 @@ public final class AbortTransactionCommand extends ClientCommand {
     }
 
     private static Change change(Transactions transactions, String id) {
-        TransactionDescription found = transactions.listAll().stream()
-                .filter(transaction -> transaction.transactionalId().equals(id))
-                .findFirst()
-                .orElseThrow(() -> new GqException(
-                        ErrorCode.UNKNOWN_TRANSACTIONAL_ID, "Transactional id '" + id + "' is unknown."));
+        TransactionDescription found = transactions.describe(id);
         return switch (found.state()) {
             case OPEN ->
                 new Change("abort the open transaction of " + id)

@@ -521,6 +521,21 @@ public final class Admin implements AutoCloseable {
         return runtime.identities().current(method, subject, timeout);
     }
 
+    <Q, R> MethodDescriptor<Q, R> pinned(MethodDescriptor<Q, R> method, NamedObject subject) {
+        return runtime.identities().pinned(method, subject);
+    }
+
+    /** Also succeeds if an attempt whose response was lost has deleted the subject. */
+    <Q, R> void delete(MethodDescriptor<Q, R> method, Q request, NamedObject subject, ErrorCode missing) {
+        try {
+            var unused = call(bound(method, subject), request);
+        } catch (CallFailed e) {
+            if (!e.deletedEarlier(missing)) {
+                throw e.reason();
+            }
+        }
+    }
+
     <Q, R> R plain(MethodDescriptor<Q, R> method, Q request) {
         return runtime.metadata().anyBroker().await(method, request, timeout);
     }

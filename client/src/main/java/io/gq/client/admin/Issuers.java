@@ -1,6 +1,8 @@
 package io.gq.client.admin;
 
 import io.gq.client.internal.IssuerCodec;
+import io.gq.client.internal.NamedObject;
+import io.gq.core.ErrorCode;
 import io.gq.core.security.Issuer;
 import io.gq.core.security.IssuerDescription;
 import io.gq.core.security.TokenCheck;
@@ -39,17 +41,18 @@ public final class Issuers {
         return put(issuer, true);
     }
 
-    /**
-     * Deletes an issuer with the ACLs and quotas of its users and roles. Fails with UNKNOWN_ISSUER, which can also follow the automatic retry
-     * of a deletion whose response was lost.
-     */
+    /** Deletes an issuer with the ACLs and quotas of its users and roles, or fails with UNKNOWN_ISSUER. */
     public void delete(String alias) {
-        delete(alias, false);
+        admin.delete(
+                IssuersGrpc.getDeleteMethod(),
+                deletion(alias, false),
+                NamedObject.issuer(alias),
+                ErrorCode.UNKNOWN_ISSUER);
     }
 
     /** Throws what {@link #delete} would, without changing anything. */
     public void validateDelete(String alias) {
-        delete(alias, true);
+        admin.plain(IssuersGrpc.getDeleteMethod(), deletion(alias, true));
     }
 
     /** Returns the issuers by alias, with the keys that one of the brokers has. */
@@ -73,20 +76,18 @@ public final class Issuers {
 
     private IssuerDescription put(Issuer issuer, boolean validateOnly) {
         return description(admin.plain(
-                IssuersGrpc.getPutMethod(),
+                admin.pinned(IssuersGrpc.getPutMethod(), NamedObject.issuer(issuer.alias())),
                 PutIssuerRequest.newBuilder()
                         .setIssuer(IssuerCodec.encode(issuer))
                         .setValidateOnly(validateOnly)
                         .build()));
     }
 
-    private void delete(String alias, boolean validateOnly) {
-        admin.plain(
-                IssuersGrpc.getDeleteMethod(),
-                DeleteIssuerRequest.newBuilder()
-                        .setAlias(alias)
-                        .setValidateOnly(validateOnly)
-                        .build());
+    private static DeleteIssuerRequest deletion(String alias, boolean validateOnly) {
+        return DeleteIssuerRequest.newBuilder()
+                .setAlias(alias)
+                .setValidateOnly(validateOnly)
+                .build();
     }
 
     private static IssuerDescription description(IssuerStatus status) {

@@ -3,6 +3,7 @@ package io.gq.client.admin;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.NamedObject;
 import io.gq.core.TopicPartition;
+import io.gq.core.security.QuotaEntity;
 import java.time.Duration;
 
 /**
@@ -16,8 +17,8 @@ import java.time.Duration;
  * }
  * }</pre>
  *
- * <p>A pin applies to all threads, until the name is pinned again or {@link #clear} is called. An object that does not exist, or that the
- * login may not describe, is not pinned. Brokers before 0.5.0 ignore pins. Calls block, for up to 10 s by default, and are safe to retry.
+ * <p>A pin applies to all threads, until the name is pinned again or {@link #clear} is called. Unless noted, an object that does not
+ * exist, or that the login may not describe, is not pinned. Brokers before 0.5.0 ignore pins. Calls block, for up to 10 s by default, and are safe to retry.
  * This class is thread-safe.
  */
 public final class Pins {
@@ -59,7 +60,7 @@ public final class Pins {
         pin(NamedObject.group(name));
     }
 
-    /** A schedule counts as another once it has been replaced. */
+    /** A schedule that is saved again under its name remains the same one. */
     public void schedule(String topic, String name) {
         topic(topic);
         pin(NamedObject.schedule(topic, name));
@@ -72,7 +73,27 @@ public final class Pins {
 
     /** Pins the transaction that a producer has open in a partition, or the fact that it has none. */
     public void transaction(TopicPartition partition, long producerId) {
+        topic(partition.topic());
         pin(NamedObject.transaction(partition, producerId));
+    }
+
+    /** Users, tenants and issuers are told apart from feature level 5 on. */
+    public void user(String name) {
+        pin(NamedObject.user(name));
+    }
+
+    public void tenant(String name) {
+        pin(NamedObject.tenant(name));
+    }
+
+    /** Pins an issuer, or the fact that there is none with this alias. */
+    public void issuer(String alias) {
+        pin(NamedObject.issuer(alias));
+    }
+
+    /** A quota counts as another once its limits have changed. */
+    public void quota(QuotaEntity entity) {
+        pin(NamedObject.quota(entity));
     }
 
     /** Removes all pins of this client. */

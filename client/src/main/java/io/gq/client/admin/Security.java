@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
 import io.gq.client.internal.AnyBroker.CallFailed;
 import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.NamedObject;
 import io.gq.client.internal.SecurityCodec;
 import io.gq.core.ErrorCode;
 import io.gq.core.quota.TenantUsage;
@@ -17,6 +18,7 @@ import io.gq.core.security.Token;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
 import io.gq.core.security.UserDescription;
+import io.gq.core.service.Principal;
 import io.gq.proto.v1.AclBinding;
 import io.gq.proto.v1.AlterQuotaRequest;
 import io.gq.proto.v1.CreateTokenRequest;
@@ -52,8 +54,8 @@ import java.util.Set;
  * Manages users, tokens, ACLs, quotas, tenants and the security mode. This class is thread-safe.
  *
  * <p>A change returns once the cluster has recorded it; other brokers apply it moments later. It fails with UNAUTHORIZED unless the caller may
- * make it, in every mode, and with UNSUPPORTED_VERSION below feature level 3. If a response is lost, the automatic retry of a creation or
- * deletion can fail with USER_EXISTS, UNKNOWN_USER, UNKNOWN_TOKEN or UNKNOWN_TENANT although the change was made.
+ * make it, in every mode, and with UNSUPPORTED_VERSION below feature level 3. If a response is lost, the automatic retry can fail with
+ * USER_EXISTS or UNKNOWN_TOKEN although the change was made. It does not change or delete a user or tenant that has taken the name meanwhile.
  */
 public final class Security {
 
@@ -113,14 +115,18 @@ public final class Security {
 
     /** Changes a user. Disabling a user ends that user's sessions. */
     public void alterUser(String name, UserChange change) {
-        admin.plain(SecurityGrpc.getAlterUserMethod(), SecurityCodec.change(name, change));
+        admin.plain(
+                admin.bound(SecurityGrpc.getAlterUserMethod(), NamedObject.user(name)),
+                SecurityCodec.change(name, change));
     }
 
     /** Replaces a password, and ends the sessions that used the old one. It needs TLS or loopback. */
     public void setPassword(String name, String password) {
-        requireConfidential();
+        // A user may lack the permission for a lookup, and needs none, because a session ends with its user.
+        boolean own = requireConfidential().principal().equals(Principal.USER + ":" + name);
+        var method = SecurityGrpc.getSetPasswordMethod();
         sendPassword(
-                SecurityGrpc.getSetPasswordMethod(),
+                own ? method : admin.bound(method, NamedObject.user(name)),
                 SetPasswordRequest.newBuilder()
                         .setName(name)
                         .setPassword(password)
@@ -129,9 +135,11 @@ public final class Security {
 
     /** Deletes a user with all of that user's tokens, ACLs and quotas. */
     public void deleteUser(String name) {
-        admin.plain(
+        admin.delete(
                 SecurityGrpc.getDeleteUserMethod(),
-                DeleteUserRequest.newBuilder().setName(name).build());
+                DeleteUserRequest.newBuilder().setName(name).build(),
+                NamedObject.user(name),
+                ErrorCode.UNKNOWN_USER);
     }
 
     /** Returns the users, sorted by name. */
@@ -202,7 +210,7 @@ public final class Security {
                 .putAllSet(set)
                 .addAllUnset(unset)
                 .build();
-        admin.plain(SecurityGrpc.getAlterQuotaMethod(), request);
+        admin.plain(admin.pinned(SecurityGrpc.getAlterQuotaMethod(), NamedObject.quota(entity)), request);
     }
 
     /** Returns all quotas. */
@@ -217,14 +225,18 @@ public final class Security {
 
     /** Creates a tenant or replaces its limits. */
     public void putTenant(Tenant tenant) {
-        admin.plain(SecurityGrpc.getPutTenantMethod(), SecurityCodec.tenant(tenant));
+        admin.plain(
+                admin.pinned(SecurityGrpc.getPutTenantMethod(), NamedObject.tenant(tenant.name())),
+                SecurityCodec.tenant(tenant));
     }
 
     /** Deletes a tenant that has no users. Its topics remain. */
     public void deleteTenant(String name) {
-        admin.plain(
+        admin.delete(
                 SecurityGrpc.getDeleteTenantMethod(),
-                DeleteTenantRequest.newBuilder().setName(name).build());
+                DeleteTenantRequest.newBuilder().setName(name).build(),
+                NamedObject.tenant(name),
+                ErrorCode.UNKNOWN_TENANT);
     }
 
     /** Returns all tenants, or the caller's own if the caller belongs to one. */
@@ -292,10 +304,11 @@ public final class Security {
     }
 
     /** The broker would reject the request too, but only after the password had crossed the network. */
-    private void requireConfidential() {
-        status();
+    private SecurityStatus requireConfidential() {
+        SecurityStatus status = status();
         if (!runtime.connections().confidential()) {
             throw new GqException(ErrorCode.UNAUTHORIZED, "Passwords and tokens are sent only over TLS or loopback.");
         }
+        return status;
     }
 }

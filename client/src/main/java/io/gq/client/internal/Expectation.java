@@ -6,6 +6,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The identities that every attempt of a call names. They are attached to its method, which passes through all routing and retries. */
@@ -14,12 +15,16 @@ record Expectation(List<Identity> identities) {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of(Identity.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
+    /** Adds to what the method is already bound to. */
     static <Q, R> MethodDescriptor<Q, R> bind(MethodDescriptor<Q, R> method, List<Identity> identities) {
-        return identities.isEmpty()
-                ? method
-                : method.toBuilder()
-                        .setSchemaDescriptor(new Expectation(identities))
-                        .build();
+        if (identities.isEmpty()) {
+            return method;
+        }
+        List<Identity> all = new ArrayList<>(identities);
+        if (method.getSchemaDescriptor() instanceof Expectation earlier) {
+            all.addAll(0, earlier.identities());
+        }
+        return method.toBuilder().setSchemaDescriptor(new Expectation(all)).build();
     }
 
     /** Returns a channel that sends what is bound to the method. */

@@ -74,6 +74,7 @@ public final class GroupCalls {
                         NamedObject.group(group),
                         timeout,
                         runtime.config().requestTimeout())
+                .response()
                 .orElseThrow(() -> new GqException(
                         ErrorCode.CONFLICT,
                         "Group '" + group

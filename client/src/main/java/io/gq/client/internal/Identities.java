@@ -50,17 +50,17 @@ public final class Identities {
 
     /** Binds a method to its subject as pinned, or else as it is now. For a call that is repeated after an unknown outcome. */
     public <Q, R> MethodDescriptor<Q, R> current(MethodDescriptor<Q, R> method, NamedObject subject, Duration timeout) {
-        List<Identity> identity =
-                pinOf(subject).or(() -> lookUp(subject, timeout)).stream().toList();
-        return Expectation.bind(method, identity);
+        return Expectation.bind(method, identify(subject, timeout));
     }
 
     /**
-     * Calls the coordinator of a subject whose identity changes in ordinary use. Unless it is pinned, a conflict leads to another lookup.
-     *
-     * @return empty if the subject was replaced after an attempt that may have taken effect
+     * @param response empty if the subject was replaced after an attempt got no response
+     * @param uncertain whether that attempt may have changed the subject
      */
-    public <Q, R> Optional<R> atCoordinator(
+    public record Outcome<R>(Optional<R> response, boolean uncertain) {}
+
+    /** Calls the coordinator of a subject whose identity changes in ordinary use. Unless it is pinned, a conflict leads to another lookup. */
+    public <Q, R> Outcome<R> atCoordinator(
             CoordinatorCalls coordinator,
             MethodDescriptor<Q, R> method,
             Q request,
@@ -69,22 +69,37 @@ public final class Identities {
             Duration attempt) {
         boolean pinned = pinOf(subject).isPresent();
         return runtime.retry(timeout, failure -> !pinned && failure.code() == ErrorCode.CONFLICT, () -> {
-            AtomicBoolean uncertain = new AtomicBoolean();
+            List<Identity> meant = identify(subject, timeout);
+            AtomicBoolean lost = new AtomicBoolean();
+            Optional<R> response;
             try {
-                return Optional.of(Futures.join(
-                        coordinator.call(current(method, subject, timeout), request, timeout, attempt, failure -> {
-                            if (failure.outcomeUnknown() || failure.code() == ErrorCode.BROKER_UNAVAILABLE) {
-                                uncertain.set(true);
-                            }
-                        }),
+                response = Optional.of(Futures.join(
+                        coordinator.call(
+                                Expectation.bind(method, meant),
+                                request,
+                                timeout,
+                                attempt,
+                                failure -> lost.compareAndSet(false, mayHaveArrived(failure))),
                         method.getBareMethodName() + " of " + subject.name()));
             } catch (GqException e) {
-                if (e.code() == ErrorCode.CONFLICT && uncertain.get()) {
-                    return Optional.empty();
+                if (e.code() != ErrorCode.CONFLICT || !lost.get()) {
+                    throw e;
                 }
-                throw e;
+                response = Optional.empty();
             }
+            return new Outcome<>(
+                    response,
+                    lost.get() && meant.stream().noneMatch(one -> one.id().equals(Identity.NONE)));
         });
+    }
+
+    /** A connection can break after the request has passed. */
+    static boolean mayHaveArrived(GqException failure) {
+        return failure.outcomeUnknown() || failure.code() == ErrorCode.BROKER_UNAVAILABLE;
+    }
+
+    private List<Identity> identify(NamedObject subject, Duration timeout) {
+        return pinOf(subject).or(() -> lookUp(subject, timeout)).stream().toList();
     }
 
     private Optional<Identity> pinOf(NamedObject subject) {

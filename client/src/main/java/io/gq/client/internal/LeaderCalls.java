@@ -4,6 +4,7 @@ import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.Identity;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,8 +13,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Calls about a topic that the leaders of its partitions answer; again while there is none, until the time is over. Safe for use by many threads. */
 public final class LeaderCalls {
@@ -131,6 +135,7 @@ public final class LeaderCalls {
             Q request,
             Duration requestTimeout,
             Predicate<GqException> retryIf) {
+        AtomicReference<@Nullable Identity> reached = new AtomicReference<>();
         return runtime.retry(timeout, retryIf, () -> {
             TopicView view = view();
             if (partition < 0 || partition >= view.partitions().size()) {
@@ -145,8 +150,19 @@ public final class LeaderCalls {
                     .flatMap(known -> runtime.metadata().view().address(known.leader()))
                     .orElseThrow(() -> new GqException(
                             ErrorCode.LEADER_NOT_AVAILABLE, topic + "-" + partition + " has no known leader"));
-            return Futures.join(
-                    at(runtime, leader, method, request, requestTimeout), String.valueOf(method.getBareMethodName()));
+            try {
+                MethodDescriptor<Q, R> bound = Expectation.bind(
+                        method, Stream.ofNullable(reached.get()).toList());
+                return Futures.join(
+                        at(runtime, leader, bound, request, requestTimeout),
+                        String.valueOf(method.getBareMethodName()));
+            } catch (GqException e) {
+                // A change that may have taken effect must not be repeated in a topic that has taken the name since.
+                if (Identities.mayHaveArrived(e)) {
+                    reached.compareAndSet(null, Identity.Kind.TOPIC.of(topic, NamedObject.uuid(view.id())));
+                }
+                throw e;
+            }
         });
     }
 

@@ -1,20 +1,28 @@
 package io.gq.client.internal;
 
 import com.google.protobuf.ByteString;
-import io.gq.core.CoordinatorTopic;
+import io.gq.client.GqException;
+import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.security.QuotaEntity;
 import io.gq.core.service.Identity;
 import io.gq.core.service.Identity.Kind;
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.DescribeTopicRequest;
+import io.gq.proto.v1.IssuersGrpc;
+import io.gq.proto.v1.ListIssuersRequest;
+import io.gq.proto.v1.ListIssuersResponse;
 import io.gq.proto.v1.ListNamedSchedulesRequest;
 import io.gq.proto.v1.ListPartitionTransactionsRequest;
+import io.gq.proto.v1.ListQuotasRequest;
 import io.gq.proto.v1.ListRoutesRequest;
-import io.gq.proto.v1.ListTransactionsRequest;
+import io.gq.proto.v1.ListTenantsRequest;
+import io.gq.proto.v1.ListUsersRequest;
+import io.gq.proto.v1.ListUsersResponse;
 import io.gq.proto.v1.RoutesGrpc;
 import io.gq.proto.v1.ScheduledRecord;
+import io.gq.proto.v1.SecurityGrpc;
 import io.gq.proto.v1.TopicRef;
-import io.gq.proto.v1.TransactionInfo;
 import io.gq.proto.v1.TransactionsGrpc;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -31,9 +39,6 @@ public record NamedObject(Kind kind, String name, BiFunction<ClientRuntime, Dura
 
     /** Makes a description skip the replicas. */
     private static final int NO_PARTITION = -1;
-
-    /** Differs from the id of every transaction, so that one that starts later is not taken for the one that was meant. */
-    private static final String NO_TRANSACTION = "none";
 
     public static NamedObject topic(String name) {
         return new NamedObject(Kind.TOPIC, name, (runtime, timeout) -> {
@@ -105,41 +110,26 @@ public record NamedObject(Kind kind, String name, BiFunction<ClientRuntime, Dura
                                 .map(ScheduledRecord::getOffset));
     }
 
-    /** Has no id if the caller cannot see the transactional id, because it may still have a transaction that the caller may abort. */
+    /** Has no id if a broker before 0.5.0 does not list it, because it may still have a transaction that the caller may abort. */
     public static NamedObject transaction(String id) {
-        return new NamedObject(
-                Kind.TRANSACTION,
-                id,
-                (runtime, timeout) -> listed(runtime, id, false, timeout)
-                        .or(() -> listed(runtime, id, true, timeout))
+        return new NamedObject(Kind.TRANSACTION, id, (runtime, timeout) -> {
+            try {
+                return TransactionLookup.find(runtime, id, timeout)
                         .map(found -> found.getStartTimeMs() < 0
-                                ? NO_TRANSACTION
+                                ? Identity.NONE
                                 : Identity.ofTransaction(
                                                 id,
                                                 found.getProducer().getProducerId(),
                                                 found.getProducer().getProducerEpoch(),
                                                 found.getStartTimeMs())
-                                        .id()));
-    }
-
-    /** Asks only the id's own coordinator, so that an outage of another does not prevent an abort. */
-    private static Optional<TransactionInfo> listed(
-            ClientRuntime runtime, String id, boolean includeIdle, Duration timeout) {
-        int shards = Futures.join(
-                        runtime.metadata().topic(CoordinatorTopic.NAME, timeout), "metadata of the coordinators")
-                .partitions()
-                .size();
-        return new LeaderCalls(runtime, CoordinatorTopic.NAME, timeout)
-                        .repeatable(
-                                CoordinatorTopic.shardOf(id, shards),
-                                TransactionsGrpc.getListMethod(),
-                                ListTransactionsRequest.newBuilder()
-                                        .setIncludeIdle(includeIdle)
-                                        .build())
-                        .getTransactionsList()
-                        .stream()
-                        .filter(found -> found.getTransactionalId().equals(id))
-                        .findFirst();
+                                        .id());
+            } catch (GqException e) {
+                if (e.code() != ErrorCode.UNKNOWN_TRANSACTIONAL_ID) {
+                    throw e;
+                }
+                return Optional.of(Identity.NONE);
+            }
+        });
     }
 
     public static NamedObject transaction(TopicPartition partition, long producerId) {
@@ -157,11 +147,70 @@ public record NamedObject(Kind kind, String name, BiFunction<ClientRuntime, Dura
                                     .filter(open -> open.getProducerId() == producerId)
                                     .findFirst()
                                     .map(open -> Long.toString(open.getStartOffset()))
-                                    .or(() -> Optional.of(NO_TRANSACTION));
+                                    .or(() -> Optional.of(Identity.NONE));
                 });
     }
 
-    private static UUID uuid(ByteString id) {
+    public static NamedObject user(String name) {
+        return new NamedObject(
+                Kind.USER,
+                name,
+                (runtime, timeout) -> runtime
+                        .metadata()
+                        .anyBroker()
+                        .await(
+                                SecurityGrpc.getListUsersMethod(),
+                                ListUsersRequest.newBuilder().setName(name).build(),
+                                timeout)
+                        .getUsersList()
+                        .stream()
+                        .filter(found -> found.getUser().getName().equals(name)
+                                && !found.getId().isEmpty())
+                        .findFirst()
+                        .map(ListUsersResponse.Entry::getId));
+    }
+
+    public static NamedObject tenant(String name) {
+        return new NamedObject(
+                Kind.TENANT,
+                name,
+                (runtime, timeout) -> Optional.ofNullable(runtime.metadata()
+                        .anyBroker()
+                        .await(SecurityGrpc.getListTenantsMethod(), ListTenantsRequest.getDefaultInstance(), timeout)
+                        .getIdsMap()
+                        .get(name)));
+    }
+
+    public static NamedObject issuer(String alias) {
+        return new NamedObject(Kind.ISSUER, alias, (runtime, timeout) -> {
+            ListIssuersResponse all = runtime.metadata()
+                    .anyBroker()
+                    .await(IssuersGrpc.getListMethod(), ListIssuersRequest.getDefaultInstance(), timeout);
+            // A broker before 0.5.0 lists issuers without their ids.
+            return all.getIdsCount() < all.getIssuersCount()
+                    ? Optional.empty()
+                    : Optional.of(all.getIdsOrDefault(alias, Identity.NONE));
+        });
+    }
+
+    public static NamedObject quota(QuotaEntity entity) {
+        return new NamedObject(
+                Kind.QUOTA,
+                Identity.quotaName(entity),
+                (runtime, timeout) -> Optional.of(runtime
+                        .metadata()
+                        .anyBroker()
+                        .await(SecurityGrpc.getListQuotasMethod(), ListQuotasRequest.getDefaultInstance(), timeout)
+                        .getQuotasList()
+                        .stream()
+                        .map(SecurityCodec::quota)
+                        .filter(found -> found.entity().equals(entity))
+                        .findFirst()
+                        .map(found -> Identity.ofQuota(found).id())
+                        .orElse(Identity.NONE)));
+    }
+
+    static UUID uuid(ByteString id) {
         ByteBuffer bytes = id.asReadOnlyByteBuffer();
         return new UUID(bytes.getLong(), bytes.getLong());
     }

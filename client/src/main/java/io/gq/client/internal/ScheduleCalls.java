@@ -45,18 +45,18 @@ public record ScheduleCalls(ClientRuntime runtime, Duration timeout) {
     }
 
     public ControlScheduleResponse control(ControlScheduleRequest request) {
-        return leaders(request.getTopic()).slow(NAMES_PARTITION, SchedulesGrpc.getControlMethod(), request);
+        return leaders(request.getTopic())
+                .slow(
+                        NAMES_PARTITION,
+                        bound(SchedulesGrpc.getControlMethod(), request.getTopic(), request.getName()),
+                        request);
     }
 
     public void delete(DeleteScheduleRequest request) {
         var unused = leaders(request.getTopic())
                 .slow(
                         NAMES_PARTITION,
-                        runtime.identities()
-                                .pinned(
-                                        SchedulesGrpc.getDeleteMethod(),
-                                        NamedObject.topic(request.getTopic()),
-                                        NamedObject.schedule(request.getTopic(), request.getName())),
+                        bound(SchedulesGrpc.getDeleteMethod(), request.getTopic(), request.getName()),
                         request);
     }
 
@@ -86,6 +86,10 @@ public record ScheduleCalls(ClientRuntime runtime, Duration timeout) {
 
     private <Q, R> MethodDescriptor<Q, R> pinned(MethodDescriptor<Q, R> method, String topic) {
         return runtime.identities().pinned(method, NamedObject.topic(topic));
+    }
+
+    private <Q, R> MethodDescriptor<Q, R> bound(MethodDescriptor<Q, R> method, String topic, String schedule) {
+        return runtime.identities().current(pinned(method, topic), NamedObject.schedule(topic, schedule), timeout);
     }
 
     private LeaderCalls leaders(String topic) {

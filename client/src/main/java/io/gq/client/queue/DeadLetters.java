@@ -17,6 +17,7 @@ import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.ResolveDeadLettersRequest;
 import io.gq.proto.v1.ResolveDeadLettersResponse;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -42,23 +43,25 @@ public final class DeadLetters {
 
     private final ClientRuntime runtime;
     private final QueueDescription queue;
+    private final Duration timeout;
     private final LeaderCalls leaders;
     private final @Nullable BiConsumer<DeadLetter.Id, GqException> listener;
 
     DeadLetters(
             ClientRuntime runtime,
             QueueDescription queue,
-            LeaderCalls leaders,
+            Duration timeout,
             @Nullable BiConsumer<DeadLetter.Id, GqException> listener) {
         this.runtime = runtime;
         this.queue = queue;
-        this.leaders = leaders;
+        this.timeout = timeout;
+        this.leaders = new LeaderCalls(runtime, queue.topic(), timeout);
         this.listener = listener;
     }
 
     /** Returns a view that reports the failures of individual letters to a listener instead of throwing. */
     public DeadLetters onFailure(BiConsumer<DeadLetter.Id, GqException> failures) {
-        return new DeadLetters(runtime, queue, leaders, failures);
+        return new DeadLetters(runtime, queue, timeout, failures);
     }
 
     /** Returns the matching letters with their payloads, ordered by id. For many letters, use {@link #forEach}. */
@@ -126,16 +129,16 @@ public final class DeadLetters {
         if (perSecond < 0) {
             throw new IllegalArgumentException("rate: " + perSecond + " (expected: >= 0)");
         }
-        return resolve(pinned(QueuesGrpc.getRedriveMethod()), filter, false, perSecond);
+        return resolve(bound(QueuesGrpc.getRedriveMethod()), filter, false, perSecond);
     }
 
     /** Removes the matching letters, which cancels their jobs, and reports how many this call removed. */
     public long discard(DeadLetterFilter filter) {
-        return resolve(pinned(QueuesGrpc.getDiscardMethod()), filter, false, 0);
+        return resolve(bound(QueuesGrpc.getDiscardMethod()), filter, false, 0);
     }
 
-    private <Q, R> MethodDescriptor<Q, R> pinned(MethodDescriptor<Q, R> method) {
-        return runtime.identities().pinned(method, NamedObject.queue(queue.name()));
+    private <Q, R> MethodDescriptor<Q, R> bound(MethodDescriptor<Q, R> method) {
+        return runtime.identities().current(method, NamedObject.queue(queue.name()), timeout);
     }
 
     private long resolve(

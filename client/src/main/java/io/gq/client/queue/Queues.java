@@ -184,7 +184,7 @@ public final class Queues {
         QueueDescription queue = describe(name);
         calls.requireLevel3("Managing dead letters in the broker", timeout);
         var unused = calls.pollUntil(COPY_WAIT, () -> depth(name), depth -> depth.dead() == 0);
-        return new DeadLetters(runtime, queue, leaders(queue), null);
+        return new DeadLetters(runtime, queue, timeout, null);
     }
 
     /** Returns a queue's workers, sorted by name. Requires brokers of version 0.3.0 or later. */

@@ -4,8 +4,10 @@ import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.CoordinatorCalls;
 import io.gq.client.internal.Errors;
+import io.gq.client.internal.Identities;
 import io.gq.client.internal.LeaderCalls;
 import io.gq.client.internal.NamedObject;
+import io.gq.client.internal.TransactionLookup;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
@@ -77,6 +79,16 @@ public final class Transactions {
         return List.copyOf(byId.values());
     }
 
+    /**
+     * Describes one transactional id, also for a login that may abort its transaction but not list it.
+     *
+     * @throws GqException UNKNOWN_TRANSACTIONAL_ID
+     */
+    public TransactionDescription describe(String transactionalId) {
+        return description(TransactionLookup.find(runtime, transactionalId, timeout)
+                .orElseThrow(() -> TransactionLookup.unknown(transactionalId)));
+    }
+
     private static TransactionDescription description(TransactionInfo info) {
         return new TransactionDescription(
                 info.getTransactionalId(),
@@ -111,25 +123,32 @@ public final class Transactions {
      * Aborts the open transaction of an id. Its producer's commit fails with TRANSACTION_ABORTED. A retry within this call never
      * aborts the next transaction.
      *
-     * @return false if no transaction was open, or if a response was lost and the transaction has ended since
-     * @throws GqException UNKNOWN_TRANSACTIONAL_ID, or CONFLICT if another than the {@linkplain io.gq.client.GqClient#pins() pinned} one is open
+     * @return false if no transaction was open
+     * @throws GqException UNKNOWN_TRANSACTIONAL_ID; CONFLICT if another than the {@linkplain io.gq.client.GqClient#pins() pinned} one is open;
+     *     OUTCOME_UNKNOWN if a response was lost and the transaction has ended, but the coordinator has no record of this abort
      */
     public boolean abort(String transactionalId) {
         AbortTransactionRequest request = AbortTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
                 .build();
-        // One attempt may use the entire timeout, because a repeated one cannot tell whether the first aborted
-        // anything.
-        return runtime.identities()
+        // One attempt may use the entire timeout, because an older coordinator cannot confirm a repeated one.
+        Identities.Outcome<AbortTransactionResponse> outcome = runtime.identities()
                 .atCoordinator(
                         new CoordinatorCalls(runtime, "transactional id", transactionalId),
                         TransactionsGrpc.getAbortMethod(),
                         request,
                         NamedObject.transaction(transactionalId),
                         timeout,
-                        timeout)
-                .map(AbortTransactionResponse::getAborted)
-                .orElse(false);
+                        timeout);
+        boolean aborted =
+                outcome.response().map(AbortTransactionResponse::getAborted).orElse(false);
+        if (!aborted && outcome.uncertain()) {
+            throw new GqException(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "The transaction of '" + transactionalId
+                            + "' has ended, but a response was lost, so it may have been aborted or committed.");
+        }
+        return aborted;
     }
 
     /**
@@ -144,13 +163,12 @@ public final class Transactions {
                 .setPartition(partition.partition())
                 .setProducerId(producerId)
                 .build();
+        var method = runtime.identities()
+                .pinned(TransactionsGrpc.getAbortInPartitionMethod(), NamedObject.topic(partition.topic()));
         var unused = new LeaderCalls(runtime, partition.topic(), timeout)
                 .slow(
                         partition.partition(),
-                        runtime.identities()
-                                .pinned(
-                                        TransactionsGrpc.getAbortInPartitionMethod(),
-                                        NamedObject.transaction(partition, producerId)),
+                        runtime.identities().current(method, NamedObject.transaction(partition, producerId), timeout),
                         request);
     }
 

@@ -297,6 +297,20 @@ class TopicOwnerTest {
                 TransactionalProducer unlisted = open("unlisted", OTHER)) {
             assertThat(operator.transactions().list()).isEmpty();
 
+            assertThat(operator.transactions().describe("unlisted").state())
+                    .isEqualTo(TransactionDescription.State.OPEN);
+            assertDenied(() -> owner.transactions().describe("unlisted"));
+            TopicPartition partition = new TopicPartition(OTHER, 0);
+            long producerId = operator.transactions().describe("unlisted").producerId();
+            operator.pins().transaction("unlisted");
+            operator.pins().transaction(partition, producerId);
+            unlisted.commit();
+            unlisted.begin();
+            unlisted.send(ProducerRecord.ofText(OTHER, "next")).join();
+
+            assertFails(ErrorCode.CONFLICT, () -> operator.transactions().abort("unlisted"));
+            assertFails(ErrorCode.CONFLICT, () -> operator.transactions().abort(partition, producerId));
+            operator.pins().clear();
             assertThat(operator.transactions().abort("unlisted")).isTrue();
 
             assertFails(ErrorCode.TRANSACTION_ABORTED, unlisted::commit);

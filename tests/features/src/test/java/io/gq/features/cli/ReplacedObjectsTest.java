@@ -7,18 +7,24 @@ import io.gq.cli.Gq;
 import io.gq.cli.GqAdmin;
 import io.gq.cli.Tool;
 import io.gq.cli.support.Terminal;
+import io.gq.client.Credentials;
 import io.gq.client.GqClient;
+import io.gq.client.admin.Security;
 import io.gq.client.half.Decision;
 import io.gq.client.half.HalfMessageProducer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.TransactionalProducer;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.core.TopicPartition;
+import io.gq.core.security.Acl;
+import io.gq.core.security.AclFilter;
+import io.gq.core.security.UserDescription;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -39,12 +45,12 @@ class ReplacedObjectsTest {
 
     /** These have tests of their own below. */
     private static final Pattern TESTED_SEPARATELY =
-            Pattern.compile("gq-admin (abort-transaction|resolve-half-messages)|gq (jobs )?dead");
+            Pattern.compile("gq-admin (abort-transaction|resolve-half-messages|revoke|delete-quota)|gq (jobs )?dead");
 
     /** The design notes on commands give the reason for each. */
     private static final Pattern NOT_PINNED = Pattern.compile(
             "gq-admin (finalize-upgrade|drain|undrain|remove-broker|rebalance|recover-partitions|promote|prune-backups|set-replicas"
-                    + "|adopt-store|delete-(issuer|quota|tenant|user)|revoke|revoke-token|set-(issuer|password|security-mode))|gq (consume|jobs retry)");
+                    + "|adopt-store|revoke-token|set-security-mode)|gq (consume|jobs retry)");
 
     /** @param create sets the object up, and does so again after {@code remove}; NAME stands for a new name */
     record Case(String command, List<String> create, List<String> remove) {
@@ -61,6 +67,14 @@ class ReplacedObjectsTest {
     private static final String ROUTE =
             "gq-admin create-route NAME --from source --default target --dead-letter-topic letters";
     private static final String DELETE_ROUTE = "gq-admin delete-route NAME";
+    private static final String USER = "gq-admin create-user NAME --certificate";
+    private static final String DELETE_USER = "gq-admin delete-user NAME";
+    private static final String TENANT = "gq-admin set-tenant NAME";
+    private static final String DELETE_TENANT = "gq-admin delete-tenant NAME";
+    private static final String ISSUER = "gq-admin set-issuer NAME --url http://127.0.0.1:CLOSED/NAME --audience gq";
+    private static final String DELETE_ISSUER = "gq-admin delete-issuer NAME";
+    private static final String SCHEDULE = "gq schedule create source v --name NAME --every 30d";
+    private static final String DELETE_SCHEDULE = "gq schedule delete source --name NAME";
     private static final String JOB = "gq jobs enqueue --queue NAME --batch b <<< {\"id\": \"1\"%s}";
 
     @TempDir
@@ -69,6 +83,8 @@ class ReplacedObjectsTest {
     private static LossyRelay relay;
     private static LocalBroker broker;
     private static GqClient client;
+    private static GqClient admin;
+    private static int closedPort;
 
     private final String name = "n" + UUID.randomUUID();
 
@@ -79,11 +95,17 @@ class ReplacedObjectsTest {
         broker = new LocalBroker(
                 folder, "listeners.grpc.bind=127.0.0.1:" + port, "listeners.grpc.advertised=127.0.0.1:" + relay.port());
         client = broker.client();
+        admin = GqClient.builder()
+                .bootstrap("127.0.0.1:" + port)
+                .credentials(Credentials.password("admin", LocalBroker.PASSWORD))
+                .build();
+        closedPort = LocalBroker.freePort();
         Stream.of("source", "target", "letters").forEach(topic -> broker.ok(TOPIC.replace("NAME", topic)));
     }
 
     @AfterAll
     static void stop() throws Exception {
+        admin.close();
         broker.close();
         relay.close();
     }
@@ -100,10 +122,12 @@ class ReplacedObjectsTest {
                         "gq schedule delete NAME --key k",
                         TOPIC,
                         "gq produce NAME --delay 30d --key-separator : <<< k:v"),
-                new Case(
-                        "gq schedule delete source --name NAME",
-                        List.of("gq schedule create source v --name NAME --every 30d"),
-                        List.of("gq schedule delete source --name NAME")),
+                new Case(DELETE_SCHEDULE, List.of(SCHEDULE), List.of(DELETE_SCHEDULE)),
+                new Case(DELETE_USER, List.of(USER), List.of(DELETE_USER)),
+                new Case("gq-admin set-password NAME --password-file PASSWORD", List.of(USER), List.of(DELETE_USER)),
+                new Case(DELETE_TENANT, List.of(TENANT), List.of(DELETE_TENANT)),
+                new Case(DELETE_ISSUER, List.of(ISSUER), List.of(DELETE_ISSUER)),
+                new Case("gq-admin set-issuer NAME --audience other", List.of(ISSUER), List.of(DELETE_ISSUER)),
                 new Case(DELETE_QUEUE, List.of(QUEUE), List.of(DELETE_QUEUE)),
                 ofTopic("gq-admin purge-queue NAME", QUEUE, "gq produce NAME <<< v"),
                 ofTopic("gq jobs cancel --all --queue NAME", QUEUE + " --jobs", JOB.formatted("")),
@@ -198,12 +222,8 @@ class ReplacedObjectsTest {
         run(List.of(TOPIC));
         try (TransactionalProducer producer = producer()) {
             begin(producer);
-            long producerId = client.transactions()
-                    .list(new TopicPartition(name, 0))
-                    .get(0)
-                    .producerId();
 
-            for (String selection : List.of(name, "--topic " + name + " --partition 0 --producer-id " + producerId)) {
+            for (String selection : List.of(name, "--topic " + name + " --partition 0 --producer-id " + producerId())) {
                 Tool.Run run = broker.confirmingAfter(
                         () -> {
                             producer.commit();
@@ -229,34 +249,128 @@ class ReplacedObjectsTest {
         try (TransactionalProducer producer = producer()) {
             begin(producer);
 
-            losingResponse(
-                    "gq-admin abort-transaction NAME",
-                    () -> client.transactions().list().stream()
-                            .noneMatch(open -> open.transactionalId().equals(name)),
-                    () -> {
-                        producer.abort();
-                        begin(producer);
-                    });
+            for (String selection : List.of(name, "--topic NAME --partition 0 --producer-id " + producerId())) {
+                for (boolean next : List.of(false, true)) {
+                    Tool.Run run = losingResponse(
+                            "gq-admin abort-transaction " + selection,
+                            () -> client.transactions()
+                                    .list(new TopicPartition(name, 0))
+                                    .isEmpty(),
+                            () -> {
+                                producer.abort();
+                                if (next) {
+                                    begin(producer);
+                                }
+                            });
 
-            producer.commit();
+                    assertThat(run.err()).contains("aborted the transaction");
+                    if (next) {
+                        producer.commit();
+                    }
+                    begin(producer);
+                }
+            }
         }
+    }
+
+    @Test
+    void shouldNotChangeAUserTenantIssuerOrScheduleThatTookTheNameBeforeARetry() {
+        Security security = admin.security();
+        assertThat(List.of(
+                        assertRetrySpares(USER, DELETE_USER, () -> user().isPresent()),
+                        assertRetrySpares(
+                                TENANT,
+                                DELETE_TENANT,
+                                () -> security.tenants().toString().contains(name)),
+                        assertRetrySpares(
+                                ISSUER,
+                                DELETE_ISSUER,
+                                () -> security.issuers().list().toString().contains(name))))
+                .extracting(Tool.Run::exit)
+                .containsOnly(0);
+        assertRetrySpares(
+                SCHEDULE,
+                DELETE_SCHEDULE,
+                () -> client.schedules().next("source", 100).toString().contains(name));
+    }
+
+    @Test
+    void shouldRepeatAPasswordChangeOnlyForTheSameUser() {
+        String command = "gq-admin set-password NAME --password-file PASSWORD";
+        BooleanSupplier hasPassword =
+                () -> !user().orElseThrow().scramIterations().isEmpty();
+        run(List.of(USER));
+        assertThat(losingResponse(command, hasPassword, () -> {}).exit()).isZero();
+        run(List.of(DELETE_USER, USER));
+
+        Tool.Run late = losingResponse(command, hasPassword, () -> run(List.of(DELETE_USER, USER)));
+
+        assertThat(late.err()).contains("was deleted and created again");
+        assertThat(hasPassword.getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void shouldNotCancelADelayedRecordOrAJobOfASuccessorInARetry() {
+        List<String> delayed = List.of(TOPIC, "gq produce NAME --delay 30d <<< v");
+        BooleanSupplier none = () -> client.schedules().next(name, 1).next().isEmpty();
+        run(delayed);
+        losingResponse("gq schedule delete NAME 0-0", none, () -> replaceTopic(delayed));
+        assertThat(none.getAsBoolean()).as("the new record is gone").isFalse();
+
+        List<String> job = List.of(QUEUE + " --jobs", JOB.formatted(""));
+        BooleanSupplier cancelled = () -> client.queues().depth(name).cancelled() > 0;
+        replaceTopic(job);
+        losingResponse("gq jobs cancel 1 --queue NAME", cancelled, () -> replaceTopic(job));
+        assertThat(cancelled.getAsBoolean()).as("the new job is cancelled").isFalse();
+    }
+
+    @Test
+    void shouldDeleteOnlyTheLimitsAndAclsThatWereShown() {
+        String quota = "gq-admin set-quota --user NAME --request-rate ";
+        run(List.of(quota + 5, "gq-admin grant NAME --operation read --topic shown"));
+
+        assertSpares("gq-admin delete-quota --user NAME", () -> run(List.of(quota + 6)));
+        Tool.Run revoked = broker.confirmingAfter(
+                () -> run(List.of("gq-admin grant NAME --operation read --topic later")),
+                expand("gq-admin revoke NAME --all"));
+
+        assertThat(revoked.exit()).as(revoked.err()).isZero();
+        assertThat(admin.security().acls(AclFilter.ANY))
+                .filteredOn(acl -> acl.principal().endsWith(name))
+                .extracting(Acl::name)
+                .containsExactly("later");
+    }
+
+    @Test
+    void shouldTellWhoCreatesATopicThatAQueueSendsItsDeadLettersThere() {
+        run(List.of("gq-admin create-queue NAME --partitions 1", DELETE_TOPIC + "-dead"));
+
+        assertThat(broker.run(expand("gq-admin create-topic NAME-dead")).err())
+                .contains("Queue " + name + " writes its dead letters to this topic");
+        assertThat(broker.run(expand("gq-admin create-topic NAME-other")).err()).doesNotContain("dead letters");
     }
 
     @Test
     void shouldNotDeleteASuccessorInARetry() {
         run(List.of(TOPIC, QUEUE, ROUTE));
-        BooleanSupplier noRoute = () -> client.admin().routes().list().stream()
-                .noneMatch(route -> route.route().name().equals(name));
-        BooleanSupplier noQueue = () -> client.queues().find(name).isEmpty();
-        BooleanSupplier noTopic = () -> client.admin().listTopics().stream()
-                .noneMatch(topic -> topic.name().equals(name));
 
-        losingResponse(DELETE_ROUTE, noRoute, () -> run(List.of(ROUTE)));
-        assertThat(noRoute.getAsBoolean()).as("the new route is gone").isFalse();
-        losingResponse(DELETE_QUEUE, noQueue, () -> run(List.of(QUEUE)));
-        assertThat(noQueue.getAsBoolean()).as("the new queue is gone").isFalse();
-        losingResponse(DELETE_TOPIC, noTopic, () -> run(List.of(TOPIC)));
-        assertThat(noTopic.getAsBoolean()).as("the new topic is gone").isFalse();
+        assertThat(List.of(
+                        assertRetrySpares(
+                                ROUTE,
+                                DELETE_ROUTE,
+                                () -> client.admin().routes().list().stream()
+                                        .anyMatch(route -> route.route().name().equals(name))),
+                        assertRetrySpares(
+                                QUEUE,
+                                DELETE_QUEUE,
+                                () -> client.queues().find(name).isPresent()),
+                        assertRetrySpares(
+                                TOPIC,
+                                DELETE_TOPIC,
+                                () -> client.admin().listTopics().stream()
+                                        .anyMatch(topic -> topic.name().equals(name)))))
+                .extracting(Tool.Run::exit)
+                .containsOnly(0);
     }
 
     @Test
@@ -293,15 +407,42 @@ class ReplacedObjectsTest {
                 .isEqualTo("later\n");
     }
 
-    private void losingResponse(String command, BooleanSupplier tookEffect, Runnable beforeRetry) {
+    private Tool.Run losingResponse(String command, BooleanSupplier tookEffect, Runnable beforeRetry) {
         relay.loseResponse(tookEffect, beforeRetry);
-        run(List.of(command + " --timeout 1m"));
-        assertThat(relay.hasLost()).isTrue();
+        Tool.Run run = broker.run(expand(command + " --timeout 1m"));
+        assertThat(relay.hasLost()).as(run.err()).isTrue();
+        return run;
+    }
+
+    private Tool.Run assertRetrySpares(String create, String delete, BooleanSupplier exists) {
+        if (!exists.getAsBoolean()) {
+            run(List.of(create));
+        }
+        Tool.Run run = losingResponse(delete, () -> !exists.getAsBoolean(), () -> run(List.of(create)));
+        assertThat(exists.getAsBoolean())
+                .as("the successor survives %s", delete)
+                .isTrue();
+        return run;
+    }
+
+    private void replaceTopic(List<String> create) {
+        run(List.of(DELETE_TOPIC));
+        run(create);
+    }
+
+    private Optional<UserDescription> user() {
+        return admin.security().users().stream()
+                .filter(found -> found.user().name().equals(name))
+                .findFirst();
+    }
+
+    private long producerId() {
+        return client.transactions().describe(name).producerId();
     }
 
     /** The command must fail for the successor that appears at its prompt, and succeed once it has shown that successor. */
     private void assertSpares(String command, Runnable replace) {
-        String line = command.replace("NAME", name);
+        String line = expand(command);
         assertRejected(line, replace);
         Tool.Run again = broker.answering("yes", line);
         assertThat(again.exit()).as(again.err()).isZero();
@@ -332,7 +473,13 @@ class ReplacedObjectsTest {
     }
 
     private void run(List<String> lines) {
-        lines.forEach(line -> broker.ok(line.replace("NAME", name)
-                .replace("UNDO", folder.resolve(UUID.randomUUID().toString()).toString())));
+        lines.forEach(line -> broker.ok(expand(line)));
+    }
+
+    private String expand(String line) {
+        return line.replace("UNDO", folder.resolve(UUID.randomUUID().toString()).toString())
+                .replace("PASSWORD", folder.resolve("admin.password").toString())
+                .replace("CLOSED", Integer.toString(closedPort))
+                .replace("NAME", name);
     }
 }
