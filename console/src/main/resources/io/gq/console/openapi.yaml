@@ -506,6 +506,8 @@ paths:
       operationId: deleteGroup
       tags: [Groups]
       summary: Delete a group that has no members
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -833,6 +835,8 @@ paths:
       operationId: redriveDeadLetters
       tags: [Queues]
       summary: Return matching dead letters or dead jobs to the queue
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -850,6 +854,8 @@ paths:
       operationId: discardDeadLetters
       tags: [Queues]
       summary: Discard matching dead letters
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -869,6 +875,8 @@ paths:
       summary: Remove all waiting records
       description: >-
         Takes no filter or rate, and also removes records that arrive after the dry run.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -996,6 +1004,7 @@ paths:
       summary: Cancel a job that has not ended
       parameters:
         - $ref: "#/components/parameters/key"
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1010,6 +1019,7 @@ paths:
       summary: Retry a dead job
       parameters:
         - $ref: "#/components/parameters/key"
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1024,6 +1034,7 @@ paths:
       summary: End a scheduled job's delay or backoff
       parameters:
         - $ref: "#/components/parameters/key"
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1035,6 +1046,8 @@ paths:
       operationId: cancelJobs
       tags: [Jobs]
       summary: Cancel matching jobs
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -1052,6 +1065,8 @@ paths:
       operationId: runJobsNow
       tags: [Jobs]
       summary: Run matching scheduled jobs now
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -1203,6 +1218,8 @@ paths:
       summary: Pause a named schedule
       description: >-
         It stays paused if it is replaced.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "200":
           description: OK
@@ -1218,6 +1235,8 @@ paths:
       summary: Resume a named schedule
       description: >-
         Firings that fell into the pause are not made up for.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "200":
           description: OK
@@ -1234,6 +1253,8 @@ paths:
       description: >-
         Works while it is paused, and does not affect its regular firings. Responds once the firing was appended, or
         skipped because of skip_if_open. After a 504, get the schedule before you retry.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "200":
           description: OK
@@ -1282,6 +1303,8 @@ paths:
       operationId: cancelDelayed
       tags: [Schedules]
       summary: Cancel a delayed record or schedule
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1295,6 +1318,8 @@ paths:
       operationId: deliverDelayed
       tags: [Schedules]
       summary: Deliver a delayed record now
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1527,6 +1552,8 @@ paths:
       operationId: alterUser
       tags: [Security]
       summary: Change a user's roles and privileges, or disable the user
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/UserChange"}}}
@@ -1537,6 +1564,8 @@ paths:
       operationId: deleteUser
       tags: [Security]
       summary: Delete a user with all tokens, ACLs and quotas
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204": {description: Done}
         default: {$ref: "#/components/responses/Problem"}
@@ -1549,6 +1578,8 @@ paths:
       summary: Replace a user's password, which ends the sessions that used the old one
       description: >-
         It needs TLS or loopback, and a caller who did not log in with a token. Users may change their own password.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewPassword"}}}
@@ -1660,6 +1691,8 @@ paths:
       description: >-
         Only for superusers who did not log in with a token. A change ends the sessions of the issuer's users. The broker tries to
         fetch the keys, but a failure does not prevent the change.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/IssuerSettings"}}}
@@ -1678,6 +1711,7 @@ paths:
       description: Only for superusers. The sessions of its users end.
       parameters:
         - {name: dry_run, in: query, schema: {type: boolean}}
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "200":
           description: OK
@@ -1745,6 +1779,8 @@ paths:
       operationId: putTenant
       tags: [Security]
       summary: Create a tenant, or replace its limits
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/TenantLimits"}}}
       responses:
@@ -1756,6 +1792,8 @@ paths:
       operationId: deleteTenant
       tags: [Security]
       summary: Delete a tenant that has no users
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204": {description: Done}
         default: {$ref: "#/components/responses/Problem"}
@@ -1897,8 +1935,8 @@ components:
       in: query
       schema: {type: string}
       description: >-
-        Returns 409 and changes nothing if the name now stands for another object. Send the id of a topic, queue or route, the offset of a
-        schedule, or the current_id of a transaction.
+        Returns 409 and changes nothing if the name now stands for another object. Send the id of a topic, queue or route, the queue_id of a
+        job or dead letter, or the current_id of any other object.
   responses:
     Problem:
       description: An error
@@ -2453,6 +2491,7 @@ components:
       required: [name, epoch, rebalancing, members, offsets]
       properties:
         name: {type: string}
+        current_id: {type: string, description: Send it as expected_id to delete the group only while it has these offsets.}
         epoch: {type: integer}
         rebalancing: {type: integer, description: Partitions that are moving between members.}
         lag: {type: integer, format: int64}
@@ -2606,6 +2645,7 @@ components:
       required: [id, attempts, cause, history, record]
       properties:
         id: {type: string, description: PARTITION-OFFSET in the dead-letter topic.}
+        queue_id: {type: string, description: Send it as expected_id to change a letter of this queue only.}
         job_id: {type: string}
         attempts: {type: integer}
         cause: {type: string}
@@ -2729,6 +2769,7 @@ components:
       required: [id, key, type, priority, partition, offset, state, attempts, history]
       properties:
         id: {type: string}
+        queue_id: {type: string, description: Send it as expected_id to change a job of this queue only.}
         key: {type: string}
         type: {type: string}
         priority: {type: integer}
@@ -2836,6 +2877,7 @@ components:
       properties:
         partition: {type: integer}
         offset: {type: integer, format: int64}
+        current_id: {type: string, description: Send it as expected_id to change only this record or schedule.}
         due_ms: {type: integer, format: int64, description: The end of the year 9999 while a schedule is paused or a job waits for a batch.}
         name: {type: string}
         paused: {type: boolean}
@@ -3232,6 +3274,7 @@ components:
       required: [name, superuser, tenant_admin, disabled, certificate_login, password_login, roles]
       properties:
         name: {type: string}
+        current_id: {type: string, description: Send it as expected_id to change only this user.}
         tenant: {type: string}
         superuser: {type: boolean}
         tenant_admin: {type: boolean}
@@ -3350,6 +3393,7 @@ components:
       required: [alias, url, audiences, user_claim, required_claims, max_lifetime_ms, clock_skew_ms, key_ids]
       properties:
         alias: {type: string}
+        current_id: {type: string, description: Send it as expected_id to change only this issuer.}
         url: {type: string}
         audiences: {type: array, items: {type: string}}
         user_claim: {type: string}
@@ -3432,6 +3476,7 @@ components:
       required: [name, topics_max, partitions_max, bytes_max, topics, partitions, bytes]
       properties:
         name: {type: string}
+        current_id: {type: string, description: Send it as expected_id to change only this tenant.}
         topics_max: {type: integer, description: "0 means unlimited, as for the other limits."}
         partitions_max: {type: integer}
         bytes_max: {type: integer, format: int64}
