@@ -14,6 +14,7 @@ import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.QueueService.Queue;
@@ -46,7 +47,11 @@ record BulkResource(Cluster cluster, Logs logs, QueueChanges changes, Operations
 
     void register(Routes routes) {
         for (Action action : Action.values()) {
-            routes.change("POST", "/queues/{queue}/" + action.label(), request -> handle(request, action));
+            routes.change(
+                    "POST",
+                    "/queues/{queue}/" + action.label(),
+                    request -> handle(request, action),
+                    Request.EXPECTED_ID);
         }
     }
 
@@ -74,6 +79,8 @@ record BulkResource(Cluster cluster, Logs logs, QueueChanges changes, Operations
         }
         int rate = (int) Inputs.range("rate", requireNonNullElse(change.rate(), RATE_MAX), 1, RATE_MAX);
         Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        request.expecting(Identity.Kind.QUEUE, queue.name())
+                .requireExpected(Identity.Kind.QUEUE.of(queue.name(), queue.id()));
         if (action == Action.PURGE) {
             // Counting needs less, so the purge would otherwise be accepted and then fail in the background.
             cluster.backend()

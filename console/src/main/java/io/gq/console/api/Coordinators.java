@@ -15,6 +15,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the coordinators of consumer groups and transactions. */
@@ -44,7 +46,17 @@ final class Coordinators {
             @Nullable Long committed,
             @Nullable String member) {}
 
-    record Group(String name, int epoch, int rebalancing, List<Member> members, List<Position> positions) {}
+    record Group(String name, int epoch, int rebalancing, List<Member> members, List<Position> positions) {
+
+        Identity identity() {
+            return Identity.ofGroup(
+                    name,
+                    positions.stream()
+                            .flatMap(at -> Stream.ofNullable(at.committed())
+                                    .map(offset -> new Identity.GroupPosition(
+                                            UUID.fromString(at.topicId()), at.partition(), offset))));
+        }
+    }
 
     /** An offset of -1 stands for none. */
     record Change(String topic, String topicId, Integer partition, Long from, Long to) {

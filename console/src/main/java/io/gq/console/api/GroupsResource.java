@@ -8,6 +8,7 @@ import io.gq.console.cluster.Deadline;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,7 @@ record GroupsResource(Cluster cluster, Coordinators coordinators, Logs logs, Rec
 
     private record Details(
             String name,
+            String currentId,
             int epoch,
             int rebalancing,
             @Nullable Long lag,
@@ -56,7 +58,9 @@ record GroupsResource(Cluster cluster, Coordinators coordinators, Logs logs, Rec
         routes.change(
                 "DELETE",
                 "/groups/{group}",
-                request -> coordinators.delete(request.principal(), request.path("group")));
+                request -> coordinators.delete(
+                        request.expecting(Identity.Kind.GROUP, request.path("group")), request.path("group")),
+                Request.EXPECTED_ID);
     }
 
     private CompletableFuture<?> list(Request request) {
@@ -96,6 +100,7 @@ record GroupsResource(Cluster cluster, Coordinators coordinators, Logs logs, Rec
                                         deadline)))
                         .thenApply(offsets -> new Details(
                                 name,
+                                group.identity().id(),
                                 group.epoch(),
                                 group.rebalancing(),
                                 total(offsets, Offset::lag, Long::sum),

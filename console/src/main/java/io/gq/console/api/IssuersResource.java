@@ -17,6 +17,7 @@ import io.gq.core.security.IssuerAdminService;
 import io.gq.core.security.IssuerDescription;
 import io.gq.core.security.Permission;
 import io.gq.core.security.SecurityAdminService;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,7 @@ record IssuersResource(Cluster cluster) {
 
     private record View(
             String alias,
+            String currentId,
             String url,
             List<String> audiences,
             String userClaim,
@@ -44,10 +46,11 @@ record IssuersResource(Cluster cluster) {
             @Nullable Long keysFetchedMs,
             @Nullable String problem) {
 
-        static View of(IssuerDescription description) {
+        static View of(IssuerDescription description, String id) {
             Issuer issuer = description.issuer();
             return new View(
                     issuer.alias(),
+                    id,
                     issuer.url(),
                     issuer.audiences(),
                     issuer.userClaim(),
@@ -119,14 +122,14 @@ record IssuersResource(Cluster cluster) {
                 request -> completedFuture(Page.byName(
                         request,
                         issuers().list(request.principal()).stream()
-                                .map(View::of)
+                                .map(this::view)
                                 .toList(),
                         View::alias)),
                 "limit",
                 "after",
                 "q");
-        routes.change("PUT", "/issuers/{issuer}", this::put);
-        routes.change("DELETE", "/issuers/{issuer}", this::delete, "dry_run");
+        routes.change("PUT", "/issuers/{issuer}", this::put, Request.EXPECTED_ID);
+        routes.change("DELETE", "/issuers/{issuer}", this::delete, "dry_run", Request.EXPECTED_ID);
         routes.data("/check-token", this::check);
     }
 
@@ -134,28 +137,31 @@ record IssuersResource(Cluster cluster) {
         return cluster.backend().security().issuers();
     }
 
+    private View view(IssuerDescription description) {
+        return View.of(description, issuers().idOf(description.issuer().alias()));
+    }
+
     private SecurityAdminService admin() {
         return cluster.backend().security().admin();
     }
 
     private CompletableFuture<?> put(Request request) {
-        Principal caller = request.principal();
+        Principal caller = request.expecting(Identity.Kind.ISSUER, request.path("issuer"));
         Settings body = request.body(Settings.class);
         Issuer issuer = body.issuer(request.path("issuer"));
-        View previous = find(caller, issuer.alias()).map(View::of).orElse(null);
+        View previous = find(caller, issuer.alias()).map(this::view).orElse(null);
         Predicate<Acl> granted = acl -> acl.permission() == Permission.ALLOW
                 && (acl.principal().equals(Acl.USER + Acl.WILDCARD) || issuer.owns(acl));
         return issuers()
                 .put(caller, issuer, body.dryRun())
                 .thenApply(trial -> Response.created(
-                        previous == null && !body.dryRun(),
-                        new Change(View.of(trial), previous, acls(caller, granted))));
+                        previous == null && !body.dryRun(), new Change(view(trial), previous, acls(caller, granted))));
     }
 
     /** The validation comes first, because it brings this broker up to date with the issuer and its ACLs. */
     private CompletableFuture<?> delete(Request request) {
-        Principal caller = request.principal();
         String alias = request.path("issuer");
+        Principal caller = request.expecting(Identity.Kind.ISSUER, alias);
         boolean dryRun = request.choice("dry_run", "true", "false").equals("true");
         return issuers().delete(caller, alias, true).thenCompose(valid -> {
             Deletion deletion = find(caller, alias)

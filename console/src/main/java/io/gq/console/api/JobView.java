@@ -2,6 +2,7 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.gq.core.QueueId;
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.Settlement;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of a job. */
 record JobView(
         String id,
+        @Nullable String queueId,
         String key,
         String type,
         int priority,
@@ -33,13 +35,14 @@ record JobView(
         @Nullable String batch,
         @Nullable String afterBatch) {
 
-    static JobView of(Job job, int bytesMax) {
+    static JobView of(QueueId queue, Job job, int bytesMax) {
         List<Attempt> history = job.history();
         String last = history.isEmpty() ? "" : history.get(history.size() - 1).text();
         boolean completed = job.state() == Job.State.COMPLETED;
         boolean dropped = completed && last.equals(Settlement.RESULT_DROPPED);
         return new JobView(
                 job.id(),
+                queue.toString(),
                 job.key(),
                 job.type(),
                 job.priority(),

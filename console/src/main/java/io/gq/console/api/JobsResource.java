@@ -17,6 +17,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.Job;
 import io.gq.core.record.Murmur2;
+import io.gq.core.service.Identity;
 import io.gq.core.service.QueueService.Queue;
 import java.time.Duration;
 import java.util.List;
@@ -48,9 +49,24 @@ final class JobsResource {
 
         routes.get("/queues/{queue}/jobs", this::list, "limit", "after", "q", "state", "type", "key", "batch", "order");
         routes.get("/queues/{queue}/jobs/{job}", this::get, "key", "wait_ms");
-        routes.change("POST", "/queues/{queue}/jobs/{job}/cancel", request -> change(request, Action.CANCEL), "key");
-        routes.change("POST", "/queues/{queue}/jobs/{job}/retry", request -> change(request, Action.REDRIVE), "key");
-        routes.change("POST", "/queues/{queue}/jobs/{job}/run-now", request -> change(request, Action.RUN_NOW), "key");
+        routes.change(
+                "POST",
+                "/queues/{queue}/jobs/{job}/cancel",
+                request -> change(request, Action.CANCEL),
+                "key",
+                Request.EXPECTED_ID);
+        routes.change(
+                "POST",
+                "/queues/{queue}/jobs/{job}/retry",
+                request -> change(request, Action.REDRIVE),
+                "key",
+                Request.EXPECTED_ID);
+        routes.change(
+                "POST",
+                "/queues/{queue}/jobs/{job}/run-now",
+                request -> change(request, Action.RUN_NOW),
+                "key",
+                Request.EXPECTED_ID);
     }
 
     private CompletableFuture<?> list(Request request) {
@@ -144,6 +160,8 @@ final class JobsResource {
     private CompletableFuture<?> change(Request request, Action action) {
         request.requireNoBody();
         Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        request.expecting(Identity.Kind.QUEUE, queue.name())
+                .requireExpected(Identity.Kind.QUEUE.of(queue.name(), queue.id()));
         return cluster.retry(() -> find(request, queue).thenCompose(job -> {
             if (!action.appliesTo(job)) {
                 throw Failures.conflict("Job " + Failures.quote(job.id())

@@ -12,6 +12,7 @@ import io.gq.core.security.Quota;
 import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.Tenant;
+import io.gq.core.service.Identity;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,14 @@ record LimitsResource(Cluster cluster) {
     private record TenantLimits(int topicsMax, int partitionsMax, long bytesMax) {}
 
     private record TenantView(
-            String name, int topicsMax, int partitionsMax, long bytesMax, int topics, int partitions, long bytes) {}
+            String name,
+            String currentId,
+            int topicsMax,
+            int partitionsMax,
+            long bytesMax,
+            int topics,
+            int partitions,
+            long bytes) {}
 
     void register(Routes routes) {
         routes.get(
@@ -80,11 +88,14 @@ record LimitsResource(Cluster cluster) {
                 "after",
                 "q",
                 "sort");
-        routes.change("PUT", "/tenants/{tenant}", this::putTenant);
+        routes.change("PUT", "/tenants/{tenant}", this::putTenant, Request.EXPECTED_ID);
         routes.change(
                 "DELETE",
                 "/tenants/{tenant}",
-                request -> admin().deleteTenant(request.principal(), request.path("tenant")));
+                request -> admin().deleteTenant(
+                                request.expecting(Identity.Kind.TENANT, request.path("tenant")),
+                                request.path("tenant")),
+                Request.EXPECTED_ID);
     }
 
     private SecurityAdminService admin() {
@@ -107,13 +118,15 @@ record LimitsResource(Cluster cluster) {
     private CompletableFuture<?> putTenant(Request request) {
         TenantLimits body = request.body(TenantLimits.class);
         Tenant tenant = new Tenant(request.path("tenant"), body.topicsMax(), body.partitionsMax(), body.bytesMax());
-        return admin().putTenant(request.principal(), tenant).thenApply(done -> view(tenant));
+        return admin().putTenant(request.expecting(Identity.Kind.TENANT, tenant.name()), tenant)
+                .thenApply(done -> view(tenant));
     }
 
     private TenantView view(Tenant tenant) {
         TenantUsage usage = cluster.backend().operations().usage(tenant);
         return new TenantView(
                 tenant.name(),
+                admin().idOf(Identity.Kind.TENANT, tenant.name()),
                 tenant.topicsMax(),
                 tenant.partitionsMax(),
                 tenant.bytesMax(),

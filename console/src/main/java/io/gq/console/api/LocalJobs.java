@@ -7,6 +7,7 @@ import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.core.ErrorCode;
+import io.gq.core.QueueId;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.Settlement;
 import io.gq.core.service.Principal;
@@ -56,6 +57,7 @@ record LocalJobs(Cluster cluster) {
                 Map.of(scan.partition(), from),
                 newestFirst);
         int bytesMax = Bytes.complete(cluster, principal);
+        QueueId queue = cluster.queue(principal, scan.queue()).id();
         return cluster.local().queues().jobs(principal, scan.queue(), query).thenApply(page -> {
             if (!page.partitions().contains(scan.partition())) {
                 throw Cluster.noLeader(scan.queue(), scan.partition());
@@ -67,7 +69,7 @@ record LocalJobs(Cluster cluster) {
             return new QueueScan.Step<>(
                     matches.stream()
                             .limit(scan.limit())
-                            .map(job -> JobView.of(job, bytesMax))
+                            .map(job -> JobView.of(queue, job, bytesMax))
                             .toList(),
                     next == null ? null : next.toString());
         });

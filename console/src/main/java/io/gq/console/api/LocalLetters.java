@@ -8,6 +8,7 @@ import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Problem;
+import io.gq.core.QueueId;
 import io.gq.core.queue.Letter;
 import io.gq.core.queue.LetterId;
 import io.gq.core.queue.LetterScan;
@@ -23,7 +24,13 @@ import org.jspecify.annotations.Nullable;
 record LocalLetters(Cluster cluster) {
 
     record DeadLetter(
-            String id, @Nullable String jobId, int attempts, String cause, String history, RecordView record) {}
+            String id,
+            @Nullable String queueId,
+            @Nullable String jobId,
+            int attempts,
+            String cause,
+            String history,
+            RecordView record) {}
 
     /** @param error why one of the letters could not be resolved */
     record Resolved(long count, @Nullable Problem error) {}
@@ -43,11 +50,14 @@ record LocalLetters(Cluster cluster) {
     }
 
     CompletableFuture<QueueScan.Step<DeadLetter>> scan(Principal principal, QueueScan scan) {
+        QueueId queue = cluster.queue(principal, scan.queue()).id();
         return step(principal, scan, scan.values() ? LetterScan.Action.SHOW : LetterScan.Action.LIST)
                 .thenApply(page -> new QueueScan.Step<>(
                         page.letters().stream()
                                 .map(letter -> view(
-                                        letter, scan.values() ? Bytes.complete(cluster, principal) : Bytes.PREVIEW))
+                                        queue,
+                                        letter,
+                                        scan.values() ? Bytes.complete(cluster, principal) : Bytes.PREVIEW))
                                 .toList(),
                         next(page)));
     }
@@ -107,11 +117,12 @@ record LocalLetters(Cluster cluster) {
                 .toString());
     }
 
-    private static DeadLetter view(Letter letter, int wantedBytes) {
+    private static DeadLetter view(QueueId queue, Letter letter, int wantedBytes) {
         // A record that the service has shortened is sent as a preview, which marks it as truncated.
         int bytesMax = letter.truncated() ? Bytes.PREVIEW : wantedBytes;
         return new DeadLetter(
                 id(letter.id()),
+                queue.toString(),
                 Texts.orNull(letter.jobId()),
                 letter.attempts(),
                 letter.cause(),

@@ -9,6 +9,8 @@ import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.TopicId;
+import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.ScheduleService.Control;
 import io.gq.core.service.TopicSpec;
@@ -29,22 +31,25 @@ final class NamedSchedules {
 
     NamedSchedules(Cluster cluster) {
         this.cluster = cluster;
-        list = cluster.defineRead(
-                "schedules.named",
-                Query.class,
-                new TypeReference<>() {},
-                (principal, query) -> cluster.local()
-                        .schedules()
-                        .named(principal, TopicSpec.named(query.topic()), query.fromName(), query.max())
-                        .thenApply(found -> found.stream().map(Schedule::of).toList()));
-        control = cluster.defineWrite(
-                "schedules.control",
-                Change.class,
-                new TypeReference<>() {},
-                (principal, change) -> cluster.local()
-                        .schedules()
-                        .control(principal, TopicSpec.named(change.topic()), change.name(), change.control())
-                        .thenApply(Schedule::of));
+        list = cluster.defineRead("schedules.named", Query.class, new TypeReference<>() {}, this::localList);
+        control = cluster.defineWrite("schedules.control", Change.class, new TypeReference<>() {}, this::localControl);
+    }
+
+    private CompletableFuture<List<Schedule>> localList(Principal principal, Query query) {
+        TopicId topic = cluster.topic(principal, query.topic()).id();
+        return cluster.local()
+                .schedules()
+                .named(principal, TopicSpec.named(query.topic()), query.fromName(), query.max())
+                .thenApply(found ->
+                        found.stream().map(listed -> Schedule.of(topic, listed)).toList());
+    }
+
+    private CompletableFuture<Schedule> localControl(Principal principal, Change change) {
+        TopicId topic = cluster.topic(principal, change.topic()).id();
+        return cluster.local()
+                .schedules()
+                .control(principal, TopicSpec.named(change.topic()), change.name(), change.control())
+                .thenApply(listed -> Schedule.of(topic, listed));
     }
 
     void register(Routes routes) {
@@ -54,7 +59,8 @@ final class NamedSchedules {
             routes.change(
                     "POST",
                     "/topics/{topic}/schedules/{schedule}/" + Texts.label(action),
-                    request -> change(request, action));
+                    request -> change(request, action),
+                    Request.EXPECTED_ID);
         }
     }
 
@@ -86,6 +92,11 @@ final class NamedSchedules {
         request.requireNoBody();
         cluster.require(Feature.SCHEDULE_STATUS, "Pausing, resuming or firing a schedule");
         Change change = new Change(request.path("topic"), request.path("schedule"), action);
-        return cluster.atLeader(request.principal(), change.topic(), ScheduleService.NAMES_PARTITION, control, change);
+        return cluster.atLeader(
+                Schedule.expecting(request, change.name()),
+                change.topic(),
+                ScheduleService.NAMES_PARTITION,
+                control,
+                change);
     }
 }

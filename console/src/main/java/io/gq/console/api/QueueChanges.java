@@ -16,6 +16,7 @@ import io.gq.core.Feature;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import java.util.List;
@@ -178,8 +179,10 @@ final class QueueChanges {
         return queue;
     }
 
-    private CompletableFuture<Result> localStep(Principal principal, Step step) {
-        QueueService.Queue queue = selected(principal, step);
+    private CompletableFuture<Result> localStep(Principal caller, Step step) {
+        QueueService.Queue queue = selected(caller, step);
+        // The services resolve the name again, after the step has been read.
+        Principal principal = caller.expecting(List.of(Identity.Kind.QUEUE.of(queue.name(), queue.id())));
         return switch (step.selection().action()) {
             case REDRIVE -> letterStep(principal, step, LetterScan.Action.REDRIVE);
             case DISCARD -> letterStep(principal, step, LetterScan.Action.DISCARD);

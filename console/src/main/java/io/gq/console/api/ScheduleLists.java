@@ -8,6 +8,7 @@ import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
+import io.gq.core.TopicId;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService.Position;
 import io.gq.core.service.SortedPage;
@@ -104,11 +105,14 @@ final class ScheduleLists {
     }
 
     private CompletableFuture<Found> localList(Principal principal, Query query) {
+        TopicId topic = cluster.topic(principal, query.topic()).id();
         return cluster.local()
                 .schedules()
                 .list(principal, TopicSpec.named(query.topic()), query.after(), query.limit())
                 .thenApply(page -> new Found(
-                        page.records().stream().map(Schedule::of).toList(),
+                        page.records().stream()
+                                .map(listed -> Schedule.of(topic, listed))
+                                .toList(),
                         page.partitions(),
                         page.waiting(),
                         page.more()));

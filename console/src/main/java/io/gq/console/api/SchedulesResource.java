@@ -14,7 +14,6 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.Murmur2;
 import io.gq.core.record.Repeat;
-import io.gq.core.service.Identity;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicSpec;
@@ -88,9 +87,7 @@ final class SchedulesResource {
                 "DELETE",
                 "/topics/{topic}/schedules/{schedule}",
                 request -> cluster.atLeader(
-                        request.expecting(
-                                Identity.Kind.SCHEDULE,
-                                Identity.scheduleName(request.path("topic"), request.path("schedule"))),
+                        Schedule.expecting(request, request.path("schedule")),
                         request.path("topic"),
                         ScheduleService.NAMES_PARTITION,
                         delete,
@@ -99,17 +96,19 @@ final class SchedulesResource {
         routes.change(
                 "DELETE",
                 "/topics/{topic}/partitions/{partition}/delayed/{offset}",
-                request -> change(request, cancel));
+                request -> change(request, cancel),
+                Request.EXPECTED_ID);
         routes.change(
                 "POST",
                 "/topics/{topic}/partitions/{partition}/delayed/{offset}/deliver",
-                request -> change(request, deliver));
+                request -> change(request, deliver),
+                Request.EXPECTED_ID);
     }
 
     private CompletableFuture<?> change(Request request, Call<Delayed, Void> call) {
         request.requireNoBody();
         Delayed record = new Delayed(request.path("topic"), request.partition(), request.offset());
-        return cluster.atLeader(request.principal(), record.topic(), record.partition(), call, record);
+        return cluster.atLeader(Schedule.expecting(request, ""), record.topic(), record.partition(), call, record);
     }
 
     private CompletableFuture<?> save(Request request) {

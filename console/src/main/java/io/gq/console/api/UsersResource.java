@@ -15,6 +15,8 @@ import io.gq.core.security.Token;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
 import io.gq.core.security.UserDescription;
+import io.gq.core.service.Identity;
+import io.gq.core.service.Principal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,7 @@ record UsersResource(Cluster cluster) {
 
     private record UserView(
             String name,
+            String currentId,
             @Nullable String tenant,
             boolean superuser,
             boolean tenantAdmin,
@@ -32,10 +35,11 @@ record UsersResource(Cluster cluster) {
             boolean certificateLogin,
             boolean passwordLogin,
             List<String> roles) {
-        static UserView of(UserDescription description) {
+        static UserView of(UserDescription description, String id) {
             User user = description.user();
             return new UserView(
                     user.name(),
+                    id,
                     Texts.orNull(description.tenant()),
                     user.superuser(),
                     user.tenantAdmin(),
@@ -89,7 +93,11 @@ record UsersResource(Cluster cluster) {
                 request -> completedFuture(Page.byName(
                         request,
                         admin().users(request.principal()).stream()
-                                .map(UserView::of)
+                                .map(found -> UserView.of(
+                                        found,
+                                        admin().idOf(
+                                                        Identity.Kind.USER,
+                                                        found.user().name())))
                                 .toList(),
                         UserView::name)),
                 "limit",
@@ -100,11 +108,14 @@ record UsersResource(Cluster cluster) {
         routes.change(
                 "PATCH",
                 "/users/{user}",
-                request ->
-                        admin().alterUser(request.principal(), request.path("user"), request.body(UserChange.class)));
+                request -> admin().alterUser(forUser(request), request.path("user"), request.body(UserChange.class)),
+                Request.EXPECTED_ID);
         routes.change(
-                "DELETE", "/users/{user}", request -> admin().deleteUser(request.principal(), request.path("user")));
-        routes.change("PUT", "/users/{user}/password", this::setPassword);
+                "DELETE",
+                "/users/{user}",
+                request -> admin().deleteUser(forUser(request), request.path("user")),
+                Request.EXPECTED_ID);
+        routes.change("PUT", "/users/{user}/password", this::setPassword, Request.EXPECTED_ID);
         routes.get("/tokens", this::tokens, "limit", "after", "q", "sort");
         routes.change("POST", "/tokens", this::createToken);
         routes.change(
@@ -118,6 +129,10 @@ record UsersResource(Cluster cluster) {
                                 request.principal(),
                                 SecurityMode.parse(Inputs.required(
                                         "mode", request.body(Mode.class).mode()))));
+    }
+
+    private static Principal forUser(Request request) {
+        return request.expecting(Identity.Kind.USER, request.path("user"));
     }
 
     private SecurityAdminService admin() {
@@ -141,7 +156,7 @@ record UsersResource(Cluster cluster) {
     private CompletableFuture<?> setPassword(Request request) {
         NewPassword body = request.body(NewPassword.class);
         String password = Inputs.required("password", password(request, body.password(), body.generatePassword()));
-        return admin().setPassword(request.principal(), request.path("user"), password)
+        return admin().setPassword(forUser(request), request.path("user"), password)
                 .thenApply(done -> new Secret(body.generatePassword() ? password : null));
     }
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,6 +86,33 @@ class RestOidcTest {
         assertThat(send("PUT", CORP, settings(""), admin).statusCode()).isIn(200, 201);
         eventually(() -> assertThat(check(provider.token("ann")).get("accepted").asBoolean())
                 .isTrue());
+    }
+
+    @Test
+    void shouldChangeOnlyTheIssuerUserOrTenantThatWasListed() {
+        Map<String, Runnable> creations = Map.of(
+                CORP,
+                this::addIssuer,
+                "/users/reused",
+                () -> json(201, "POST", "/users", "{'name':'reused'}", admin),
+                "/tenants/reused",
+                () -> json(200, "PUT", "/tenants/reused", "{}", admin));
+        creations.forEach((path, create) -> {
+            Supplier<String> createAndList = () -> {
+                create.run();
+                String query = path.replaceFirst("/(\\w+)$", "?q=$1");
+                return path + "?expected_id="
+                        + json(200, "GET", query, "", admin)
+                                .requiredAt("/items/0/current_id")
+                                .asText();
+            };
+            String first = createAndList.get();
+            assertThat(send("DELETE", first, "", admin).statusCode()).isIn(200, 204);
+            String second = createAndList.get();
+
+            assertThat(send("DELETE", first, "", admin).statusCode()).as(path).isEqualTo(409);
+            assertThat(send("DELETE", second, "", admin).statusCode()).isIn(200, 204);
+        });
     }
 
     @Test

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -67,11 +68,50 @@ class RestOperatorTest {
         for (String path :
                 List.of("/topics/meant/schedules/meant", "/routes/meant", "/queues/meant", "/topics/meant")) {
             String id = api.get(path)
-                    .required(path.contains("schedules") ? "offset" : "id")
+                    .required(path.contains("schedules") ? "current_id" : "id")
                     .asText();
             api.send(409, "DELETE", path + other, "");
             api.send(204, "DELETE", path + "?expected_id=" + id, "");
         }
+    }
+
+    @Test
+    void shouldNotChangeTheRecordsJobsOrGroupOfASuccessor(ClusterFixture cluster) {
+        Api api = new Api(cluster.node(1));
+        Supplier<List<String>> create = () -> {
+            api.send(201, "PUT", "/queues/again", "{'jobs':true,'partitions':1}");
+            api.post(201, "/queues/again/jobs", "{'id':'j','type':'t','delay_ms':86400000}");
+            api.send(200, "PUT", "/topics/again/schedules/s", "{'every_ms':86400000,'job':{'type':'t'}}");
+            JsonNode plan =
+                    api.post(200, "/groups/again-readers/offsets", "{'dry_run':true,'topic':'again','to':'earliest'}");
+            api.post(200, "/groups/again-readers/offsets", "{'approved':" + plan.get("plan") + "}");
+            return Stream.of(
+                            api.get("/queues/again/jobs/j").required("queue_id"),
+                            api.get("/topics/again/schedules/s").required("current_id"),
+                            api.get("/topics/again/schedules").requiredAt("/items/0/current_id"),
+                            api.get("/groups/again-readers").required("current_id"))
+                    .map(id -> "?expected_id=" + id.asText())
+                    .toList();
+        };
+        List<String> old = create.get();
+        api.send(204, "DELETE", "/topics/again", "");
+        List<String> now = create.get();
+
+        for (String action : List.of("cancel", "run-now")) {
+            api.post(409, "/queues/again/jobs/j/" + action + old.get(0), "");
+        }
+        api.post(409, "/queues/again/discard" + old.get(0), "{'dry_run':true}");
+        api.post(409, "/topics/again/schedules/s/pause" + old.get(1), "");
+        api.send(409, "DELETE", "/topics/again/schedules/s" + old.get(1), "");
+        api.send(409, "DELETE", "/topics/again/partitions/0/delayed/0" + old.get(2), "");
+        api.post(409, "/topics/again/partitions/0/delayed/0/deliver" + old.get(2), "");
+        api.send(409, "DELETE", "/groups/again-readers" + old.get(3), "");
+
+        api.post(200, "/topics/again/schedules/s/pause" + now.get(1), "");
+        api.post(204, "/topics/again/partitions/0/delayed/0/deliver" + now.get(2), "");
+        api.post(204, "/queues/again/jobs/j/cancel" + now.get(0), "");
+        api.send(204, "DELETE", "/groups/again-readers" + now.get(3), "");
+        api.send(204, "DELETE", "/topics/again", "");
     }
 
     @Test

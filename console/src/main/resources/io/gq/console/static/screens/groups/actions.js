@@ -100,8 +100,8 @@ export const undoReset = (group) =>
     },
   });
 
-/** @param {string} group */
-export const deleteGroup = (group) =>
+/** @param {Api['GroupDetails']} shown */
+export const deleteGroup = ({ name: group, current_id: expected_id }) =>
   openAction({
     title: `Delete group ${group}`,
     about: 'Permanently deletes the committed offsets. The topics and their records are kept.',
@@ -109,7 +109,7 @@ export const deleteGroup = (group) =>
     confirm: group,
     command: () => cli('gq-admin delete-group', [group]),
     async run() {
-      await api('delete', '/groups/{group}', { group });
+      await api('delete', '/groups/{group}', { group, expected_id });
       navigate(['groups']);
       return `Deleted group ${group}.`;
     },

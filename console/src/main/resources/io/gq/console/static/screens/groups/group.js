@@ -62,7 +62,7 @@ export function groupScreen(name) {
       actions: data && [
         undoPlans.value.has(name) && actionButton('Undo reset', () => undoReset(name), { disabledBecause }),
         actionButton('Reset offsets', () => resetOffsets(data), { disabledBecause }),
-        actionButton('Delete group', () => deleteGroup(name), { kind: 'danger', disabledBecause }),
+        actionButton('Delete group', () => deleteGroup(data), { kind: 'danger', disabledBecause }),
       ],
     }),
     loaded(resource, (group) => [

@@ -18,7 +18,7 @@ const CHANGES = {
 };
 
 /** The actions that fit the state of a job. @param {string} queue @param {Api['Job']} job */
-export function jobButtons(queue, { id, key, state, after_batch }) {
+export function jobButtons(queue, { id, queue_id: expected_id, key, state, after_batch }) {
   /** @param {keyof typeof CHANGES} change */
   const open = (change) => () =>
     openAction({
@@ -27,7 +27,7 @@ export function jobButtons(queue, { id, key, state, after_batch }) {
       destructive: change === 'cancel',
       command: () => cli(`gq jobs ${change}`, [id], { queue, key }),
       async run() {
-        await api('post', `/queues/{queue}/jobs/{job}/${change}`, { queue, job: id, key });
+        await api('post', `/queues/{queue}/jobs/{job}/${change}`, { queue, job: id, key, expected_id });
         return `Job ${id} ${CHANGES[change].outcome}.`;
       },
     });

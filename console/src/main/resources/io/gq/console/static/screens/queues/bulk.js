@@ -48,13 +48,14 @@ function commandLine(change, queue, { ids = [], cause, key, batch, state, q }, r
 
 /**
  * Changes everything that matches, on all pages, after a dry run.
- * @param {keyof typeof CHANGES} change @param {string} queue @param {Api['Filter']} selection @param {() => void} [onStart]
+ * @param {keyof typeof CHANGES} change @param {string} queue @param {Api['Filter']} selection
+ * @param {{ expected_id?: string, onStart?: () => void }} [options]
  */
-export function bulkChange(change, queue, selection, onStart) {
+export function bulkChange(change, queue, selection, { expected_id, onStart } = {}) {
   const { verb, noun, destructive, about } = CHANGES[change];
   const criteria = Object.entries(selection).filter(([, value]) => value);
   /** @param {Api['BulkChange']} body */
-  const post = (body) => api('post', `/queues/{queue}/${change}`, { queue }, body);
+  const post = (body) => api('post', `/queues/{queue}/${change}`, { queue, expected_id }, body);
   openAction({
     title: `${verb} ${noun}s of ${queue}`,
     about: change === 'cancel' && selection.batch ? `${about} ${COMPLETION}` : about,

@@ -39,7 +39,8 @@ export const DeadLetters = component(
           ['Time', ({ record }) => ago(record.timestamp_ms), 'number'],
           [
             'Actions',
-            ({ id }) => actionButton('Redrive', () => bulkChange('redrive', queue, { ids: [id] })),
+            ({ id, queue_id }) =>
+              actionButton('Redrive', () => bulkChange('redrive', queue, { ids: [id] }, { expected_id: queue_id })),
             'actions',
           ],
         ],
@@ -57,14 +58,14 @@ export const DeadLetters = component(
 /** @param {string} queue @param {string} id */
 export function deadLetterScreen(queue, id) {
   const resource = useApi('/queues/{queue}/dead-letters/{letter}', { queue, letter: id }, 0);
-  const leave = () => navigate(['queues', queue], { tab: 'dead' });
+  const options = { expected_id: resource.data?.queue_id, onStart: () => navigate(['queues', queue], { tab: 'dead' }) };
   return [
     Heading({
       title: `Dead letter ${id}`,
       parents: [link('Queues', ['queues']), link(queue, ['queues', queue], { tab: 'dead' })],
       actions: resource.data && [
-        actionButton('Discard', () => bulkChange('discard', queue, { ids: [id] }, leave), { kind: 'danger' }),
-        actionButton('Redrive', () => bulkChange('redrive', queue, { ids: [id] }, leave), { kind: 'primary' }),
+        actionButton('Discard', () => bulkChange('discard', queue, { ids: [id] }, options), { kind: 'danger' }),
+        actionButton('Redrive', () => bulkChange('redrive', queue, { ids: [id] }, options), { kind: 'primary' }),
       ],
     }),
     loaded(resource, ({ record, job_id, attempts, cause, history }) => [

@@ -88,39 +88,47 @@ export function createSchedule(initialTopic) {
   });
 }
 
-/** @param {string} topic @param {string} name */
-export const pauseSchedule = (topic, name) =>
+/** @param {string} topic @param {string} name @param {string} [expected_id] */
+export const pauseSchedule = (topic, name, expected_id) =>
   openAction({
     title: `Pause schedule ${name}`,
     about:
       'It does not fire until it is resumed, even if it is replaced. A firing that is already due may still arrive.',
     command: () => cli('gq schedule pause', [topic], { name }),
     async run() {
-      await api('post', '/topics/{topic}/schedules/{schedule}/pause', { topic, schedule: name });
+      await api('post', '/topics/{topic}/schedules/{schedule}/pause', { topic, schedule: name, expected_id });
       return `Paused schedule ${name}.`;
     },
   });
 
-/** @param {string} topic @param {string} name */
-export const resumeSchedule = (topic, name) =>
+/** @param {string} topic @param {string} name @param {string} [expected_id] */
+export const resumeSchedule = (topic, name, expected_id) =>
   openAction({
     title: `Resume schedule ${name}`,
     about: 'It continues with its next regular firing, and does not make up for those that it missed.',
     command: () => cli('gq schedule resume', [topic], { name }),
     async run() {
-      const { due_ms } = await api('post', '/topics/{topic}/schedules/{schedule}/resume', { topic, schedule: name });
+      const { due_ms } = await api('post', '/topics/{topic}/schedules/{schedule}/resume', {
+        topic,
+        schedule: name,
+        expected_id,
+      });
       return `Resumed schedule ${name}. It fires ${relative(due_ms)}.`;
     },
   });
 
-/** @param {string} topic @param {string} name */
-export const fireSchedule = (topic, name) =>
+/** @param {string} topic @param {string} name @param {string} [expected_id] */
+export const fireSchedule = (topic, name, expected_id) =>
   openAction({
     title: `Run schedule ${name} now`,
     about: 'Fires it once, even while it is paused. Its regular firings are unchanged.',
     command: () => cli('gq schedule fire', [topic], { name }),
     async run() {
-      const fired = await api('post', '/topics/{topic}/schedules/{schedule}/fire', { topic, schedule: name });
+      const fired = await api('post', '/topics/{topic}/schedules/{schedule}/fire', {
+        topic,
+        schedule: name,
+        expected_id,
+      });
       if ((fired.last_skipped_ms ?? 0) > (fired.last_fired_ms ?? 0))
         throw new Error(`The firing was skipped, because job ${fired.last_job_id} is still open.`);
       return `Fired schedule ${name}.`;
@@ -129,7 +137,7 @@ export const fireSchedule = (topic, name) =>
 
 /** @param {string} topic @param {Api['Schedule']} item */
 export function deleteSchedule(topic, item) {
-  const { name, partition, offset } = item;
+  const { name, partition, offset, current_id: expected_id } = item;
   const subject = `${item.cron || item.every_ms ? 'schedule' : 'delayed record'} ${name ?? scheduleId(item)}`;
   openAction({
     title: `Delete ${subject}`,
@@ -138,13 +146,14 @@ export function deleteSchedule(topic, item) {
     confirm: name,
     command: () => cli('gq schedule delete', name ? [topic] : [topic, scheduleId(item)], { name }),
     async run() {
-      if (name)
-        await api('delete', '/topics/{topic}/schedules/{schedule}', {
+      if (name) await api('delete', '/topics/{topic}/schedules/{schedule}', { topic, schedule: name, expected_id });
+      else
+        await api('delete', '/topics/{topic}/partitions/{partition}/delayed/{offset}', {
           topic,
-          schedule: name,
-          expected_id: String(offset),
+          partition,
+          offset,
+          expected_id,
         });
-      else await api('delete', '/topics/{topic}/partitions/{partition}/delayed/{offset}', { topic, partition, offset });
       return `Deleted ${subject}.`;
     },
   });
@@ -161,6 +170,7 @@ export const deliverNow = (topic, item) =>
         topic,
         partition: item.partition,
         offset: item.offset,
+        expected_id: item.current_id,
       });
       return `Delivered ${scheduleId(item)}.`;
     },

@@ -86,10 +86,13 @@ function lastSkip({ skip_if_open, last_skipped_ms }) {
 
 /** @param {string} topic @param {Api['Schedule']} item */
 function buttons(topic, item) {
-  const { name, paused, after_batch } = item;
+  const { name, paused, after_batch, current_id } = item;
   return [
-    name && actionButton('Run now', () => fireSchedule(topic, name)),
-    name && actionButton(paused ? 'Resume' : 'Pause', () => (paused ? resumeSchedule : pauseSchedule)(topic, name)),
+    name && actionButton('Run now', () => fireSchedule(topic, name, current_id)),
+    name &&
+      actionButton(paused ? 'Resume' : 'Pause', () =>
+        (paused ? resumeSchedule : pauseSchedule)(topic, name, current_id),
+      ),
     !recurs(item) && !after_batch && actionButton('Deliver now', () => deliverNow(topic, item)),
     actionButton('Delete', () => deleteSchedule(topic, item), { kind: 'danger' }),
   ];

@@ -108,7 +108,7 @@ export function setIssuer(existing) {
     isEmpty: ({ previous, issuer }) => !!previous && !differences(previous, issuer).length,
     async run(values) {
       const issuer = aliasOf(values);
-      await api('put', '/issuers/{issuer}', { issuer }, settingsOf(values));
+      await api('put', '/issuers/{issuer}', { issuer, expected_id: existing?.current_id }, settingsOf(values));
       return `${existing ? 'Changed' : 'Added'} issuer ${issuer}.`;
     },
   };
@@ -122,8 +122,8 @@ const reviewDeletion = ({ acls, quotas }) => [
   table({ label: 'Deleted quotas', rows: quotas, columns: [['Quota of', describeEntity, 'wrap']] }),
 ];
 
-/** @param {string} issuer */
-export const deleteIssuer = (issuer) =>
+/** @param {Api['Issuer']} shown */
+export const deleteIssuer = ({ alias: issuer, current_id: expected_id }) =>
   openAction({
     title: `Delete issuer ${issuer}`,
     about: 'The cluster stops accepting its JWTs, and the sessions of its users end.',
@@ -134,7 +134,7 @@ export const deleteIssuer = (issuer) =>
     plan: () => api('delete', '/issuers/{issuer}', { issuer, dry_run: 'true' }),
     review: reviewDeletion,
     async run() {
-      await api('delete', '/issuers/{issuer}', { issuer });
+      await api('delete', '/issuers/{issuer}', { issuer, expected_id });
       return `Deleted issuer ${issuer}.`;
     },
   });

@@ -38,7 +38,7 @@ const COLUMNS = [
     'Actions',
     (issuer) => [
       actionButton('Edit', () => setIssuer(issuer), changeOptions()),
-      actionButton('Delete', () => deleteIssuer(issuer.alias), {
+      actionButton('Delete', () => deleteIssuer(issuer), {
         kind: 'danger',
         disabledBecause: isProviderUser() && 'Only a superuser can delete an issuer.',
       }),

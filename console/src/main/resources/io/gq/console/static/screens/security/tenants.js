@@ -51,14 +51,14 @@ function setTenant(tenant) {
       // The request would replace the limits of an existing tenant.
       const similar = tenant ? [] : await allPages((page) => api('get', '/tenants', { q: name, ...page }));
       if (similar.some((other) => other.name === name)) throw new Error(`Tenant ${name} already exists.`);
-      await api('put', '/tenants/{tenant}', { tenant: name }, limits);
+      await api('put', '/tenants/{tenant}', { tenant: name, expected_id: tenant?.current_id }, limits);
       return tenant ? `Changed the limits of ${name}.` : `Created tenant ${name}.`;
     },
   });
 }
 
-/** @param {string} tenant */
-const deleteTenant = (tenant) =>
+/** @param {Api['Tenant']} shown */
+const deleteTenant = ({ name: tenant, current_id: expected_id }) =>
   openAction({
     title: `Delete tenant ${tenant}`,
     about: 'Its topics remain, without limits. Delete its users first.',
@@ -66,7 +66,7 @@ const deleteTenant = (tenant) =>
     confirm: tenant,
     command: () => cli('gq-admin delete-tenant', [tenant]),
     async run() {
-      await api('delete', '/tenants/{tenant}', { tenant });
+      await api('delete', '/tenants/{tenant}', { tenant, expected_id });
       return `Deleted tenant ${tenant}.`;
     },
   });
@@ -91,7 +91,7 @@ const ACTIONS = [
   'Actions',
   (tenant) => [
     actionButton('Edit', () => setTenant(tenant)),
-    actionButton('Delete', () => deleteTenant(tenant.name), { kind: 'danger' }),
+    actionButton('Delete', () => deleteTenant(tenant), { kind: 'danger' }),
   ],
   'actions',
 ];

@@ -157,14 +157,14 @@ export function alterUser(user) {
     async run(values) {
       const change = changes(values);
       if (isEmpty(change)) return 'Nothing was changed.';
-      await api('patch', '/users/{user}', { user: user.name }, change);
+      await api('patch', '/users/{user}', { user: user.name, expected_id: user.current_id }, change);
       return `Changed user ${user.name}.`;
     },
   });
 }
 
-/** @param {string} user */
-export const setPassword = (user) =>
+/** @param {Api['User']} shown */
+export const setPassword = ({ name: user, current_id: expected_id }) =>
   openAction({
     title: `Set password of ${user}`,
     about: 'Ends the sessions that used the old password. Tokens stay valid.',
@@ -175,7 +175,7 @@ export const setPassword = (user) =>
     command: ({ login }) =>
       cli('gq-admin set-password', [user], { 'password-file': login === 'typed' && PASSWORD_FILE }),
     async run(values) {
-      const { password } = await api('put', '/users/{user}/password', { user }, newPassword(values));
+      const { password } = await api('put', '/users/{user}/password', { user, expected_id }, newPassword(values));
       if (password) reveal('password', user, password);
       return `Changed the password of ${user}.`;
     },
@@ -194,8 +194,8 @@ export const changePassword = (user) =>
     },
   });
 
-/** @param {string} user @param {boolean} disabled */
-export const setDisabled = (user, disabled) =>
+/** @param {Api['User']} shown @param {boolean} disabled */
+export const setDisabled = ({ name: user, current_id: expected_id }, disabled) =>
   openAction({
     title: `${disabled ? 'Disable' : 'Enable'} user ${user}`,
     about: disabled
@@ -205,13 +205,13 @@ export const setDisabled = (user, disabled) =>
     confirm: user === ownName() ? user : undefined,
     command: () => cli(`gq-admin ${disabled ? 'disable' : 'enable'}-user`, [user]),
     async run() {
-      await api('patch', '/users/{user}', { user }, { disabled });
+      await api('patch', '/users/{user}', { user, expected_id }, { disabled });
       return `${disabled ? 'Disabled' : 'Enabled'} user ${user}.`;
     },
   });
 
-/** @param {string} user */
-export const deleteUser = (user) =>
+/** @param {Api['User']} shown */
+export const deleteUser = ({ name: user, current_id: expected_id }) =>
   openAction({
     title: `Delete user ${user}`,
     about: `Permanently deletes the user with all tokens, ACLs and quotas. A client certificate with this name can still connect; to block it, disable the user instead.${ifSelf(user, 'you lock yourself out.')}`,
@@ -219,7 +219,7 @@ export const deleteUser = (user) =>
     confirm: user,
     command: () => cli('gq-admin delete-user', [user]),
     async run() {
-      await api('delete', '/users/{user}', { user });
+      await api('delete', '/users/{user}', { user, expected_id });
       navigate(['security']);
       return `Deleted user ${user}.`;
     },

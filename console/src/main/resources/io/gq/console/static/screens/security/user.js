@@ -19,9 +19,9 @@ function actions(user) {
     actionButton('Edit', () => alterUser(user)),
     name === ownName()
       ? actionButton('Change password', () => changePassword(name), options)
-      : actionButton('Set password', () => setPassword(name), options),
-    actionButton(disabled ? 'Enable' : 'Disable', () => setDisabled(name, !disabled)),
-    actionButton('Delete', () => deleteUser(name), { kind: 'danger' }),
+      : actionButton('Set password', () => setPassword(user), options),
+    actionButton(disabled ? 'Enable' : 'Disable', () => setDisabled(user, !disabled)),
+    actionButton('Delete', () => deleteUser(user), { kind: 'danger' }),
   ];
 }
 
