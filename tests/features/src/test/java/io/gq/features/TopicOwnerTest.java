@@ -292,7 +292,8 @@ class TopicOwnerTest {
                         "User:operator",
                         "*",
                         Operation.ALTER,
-                        Permission.ALLOW));
+                        Permission.ALLOW),
+                Acl.allow("operator", Operation.DESCRIBE, Resource.topic(OTHER)));
         try (GqClient operator = secure.connect("operator");
                 TransactionalProducer unlisted = open("unlisted", OTHER)) {
             assertThat(operator.transactions().list()).isEmpty();
