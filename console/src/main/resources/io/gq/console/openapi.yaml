@@ -507,6 +507,8 @@ paths:
       operationId: deleteGroup
       tags: [Groups]
       summary: Delete a group that has no members
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -834,6 +836,8 @@ paths:
       operationId: redriveDeadLetters
       tags: [Queues]
       summary: Return matching dead letters or dead jobs to the queue
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -851,6 +855,8 @@ paths:
       operationId: discardDeadLetters
       tags: [Queues]
       summary: Discard matching dead letters
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -870,6 +876,8 @@ paths:
       summary: Remove all waiting records
       description: >-
         Takes no filter or rate, and also removes records that arrive after the dry run.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -997,6 +1005,7 @@ paths:
       summary: Cancel a job that has not ended
       parameters:
         - $ref: "#/components/parameters/key"
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1011,6 +1020,7 @@ paths:
       summary: Retry a dead job
       parameters:
         - $ref: "#/components/parameters/key"
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1025,6 +1035,7 @@ paths:
       summary: End a scheduled job's delay or backoff
       parameters:
         - $ref: "#/components/parameters/key"
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1036,6 +1047,8 @@ paths:
       operationId: cancelJobs
       tags: [Jobs]
       summary: Cancel matching jobs
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -1053,6 +1066,8 @@ paths:
       operationId: runJobsNow
       tags: [Jobs]
       summary: Run matching scheduled jobs now
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
       responses:
@@ -1204,6 +1219,8 @@ paths:
       summary: Pause a named schedule
       description: >-
         It stays paused if it is replaced.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "200":
           description: OK
@@ -1219,6 +1236,8 @@ paths:
       summary: Resume a named schedule
       description: >-
         Firings that fell into the pause are not made up for.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "200":
           description: OK
@@ -1235,6 +1254,8 @@ paths:
       description: >-
         Works while it is paused, and does not affect its regular firings. Responds once the firing was appended, or
         skipped because of skip_if_open. After a 504, get the schedule before you retry.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "200":
           description: OK
@@ -1283,6 +1304,8 @@ paths:
       operationId: cancelDelayed
       tags: [Schedules]
       summary: Cancel a delayed record or schedule
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1296,6 +1319,8 @@ paths:
       operationId: deliverDelayed
       tags: [Schedules]
       summary: Deliver a delayed record now
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204":
           description: Done
@@ -1528,6 +1553,8 @@ paths:
       operationId: alterUser
       tags: [Security]
       summary: Change a user's roles and privileges, or disable the user
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/UserChange"}}}
@@ -1538,6 +1565,8 @@ paths:
       operationId: deleteUser
       tags: [Security]
       summary: Delete a user with all tokens, ACLs and quotas
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204": {description: Done}
         default: {$ref: "#/components/responses/Problem"}
@@ -1550,6 +1579,8 @@ paths:
       summary: Replace a user's password, which ends the sessions that used the old one
       description: >-
         It needs TLS or loopback, and a caller who did not log in with a token. Users may change their own password.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewPassword"}}}
@@ -1661,6 +1692,8 @@ paths:
       description: >-
         Only for superusers who did not log in with a token. A change ends the sessions of the issuer's users. The broker tries to
         fetch the keys, but a failure does not prevent the change.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/IssuerSettings"}}}
@@ -1679,6 +1712,7 @@ paths:
       description: Only for superusers. The sessions of its users end.
       parameters:
         - {name: dry_run, in: query, schema: {type: boolean}}
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "200":
           description: OK
@@ -1746,6 +1780,8 @@ paths:
       operationId: putTenant
       tags: [Security]
       summary: Create a tenant, or replace its limits
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/TenantLimits"}}}
       responses:
@@ -1757,6 +1793,8 @@ paths:
       operationId: deleteTenant
       tags: [Security]
       summary: Delete a tenant that has no users
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       responses:
         "204": {description: Done}
         default: {$ref: "#/components/responses/Problem"}
@@ -1898,8 +1936,8 @@ components:
       in: query
       schema: {type: string}
       description: >-
-        Returns 409 and changes nothing if the name now stands for another object. Send the id of a topic, queue or route, the offset of a
-        schedule, or the current_id of a transaction.
+        Returns 409 and changes nothing if the name now stands for another object. Send the id of a topic, queue or route, the queue_id of a
+        job or dead letter, or the current_id of any other object.
   responses:
     Problem:
       description: An error
@@ -2454,6 +2492,7 @@ components:
       required: [name, epoch, rebalancing, members, offsets]
       properties:
         name: {type: string}
+        current_id: {type: string, description: Send it as expected_id to delete the group only while it has these offsets.}
         epoch: {type: integer}
         rebalancing: {type: integer, description: Partitions that are moving between members.}
         lag: {type: integer, format: int64}
@@ -2607,6 +2646,7 @@ components:
       required: [id, attempts, cause, history, record]
       properties:
         id: {type: string, description: PARTITION-OFFSET in the dead-letter topic.}
+        queue_id: {type: string, description: Send it as expected_id to change a letter of this queue only.}
         job_id: {type: string}
         attempts: {type: integer}
         cause: {type: string}
@@ -2730,6 +2770,7 @@ components:
       required: [id, key, type, priority, partition, offset, state, attempts, history]
       properties:
         id: {type: string}
+        queue_id: {type: string, description: Send it as expected_id to change a job of this queue only.}
         key: {type: string}
         type: {type: string}
         priority: {type: integer}
@@ -2837,6 +2878,7 @@ components:
       properties:
         partition: {type: integer}
         offset: {type: integer, format: int64}
+        current_id: {type: string, description: Send it as expected_id to change only this record or schedule.}
         due_ms: {type: integer, format: int64, description: The end of the year 9999 while a schedule is paused or a job waits for a batch.}
         name: {type: string}
         paused: {type: boolean}
@@ -3233,6 +3275,7 @@ components:
       required: [name, superuser, tenant_admin, disabled, certificate_login, password_login, roles]
       properties:
         name: {type: string}
+        current_id: {type: string, description: Send it as expected_id to change only this user.}
         tenant: {type: string}
         superuser: {type: boolean}
         tenant_admin: {type: boolean}
@@ -3351,6 +3394,7 @@ components:
       required: [alias, url, audiences, user_claim, required_claims, max_lifetime_ms, clock_skew_ms, key_ids]
       properties:
         alias: {type: string}
+        current_id: {type: string, description: Send it as expected_id to change only this issuer.}
         url: {type: string}
         audiences: {type: array, items: {type: string}}
         user_claim: {type: string}
@@ -3433,6 +3477,7 @@ components:
       required: [name, topics_max, partitions_max, bytes_max, topics, partitions, bytes]
       properties:
         name: {type: string}
+        current_id: {type: string, description: Send it as expected_id to change only this tenant.}
         topics_max: {type: integer, description: "0 means unlimited, as for the other limits."}
         partitions_max: {type: integer}
         bytes_max: {type: integer, format: int64}

@@ -115,7 +115,11 @@ final class TransactionsEndpoint extends TransactionsGrpc.TransactionsImplBase {
     public void list(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> out) {
         respond(
                 out,
-                caller -> transactions.list(caller, request.getShardsList()),
+                caller -> request.getTransactionalId().isEmpty()
+                        ? transactions.list(caller, request.getShardsList())
+                        : transactions
+                                .describeForAbort(caller, request.getTransactionalId())
+                                .thenApply(List::of),
                 all -> ListTransactionsResponse.newBuilder()
                         .addAllTransactions(all.stream()
                                 .filter(each -> request.getIncludeIdle() || each.startTimeMs() >= 0)
