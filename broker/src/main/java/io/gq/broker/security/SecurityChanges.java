@@ -2,12 +2,10 @@ package io.gq.broker.security;
 
 import com.google.protobuf.ByteString;
 import io.gq.controller.image.SecurityImage;
+import io.gq.controller.security.SecurityIdentities;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.AuditSink;
 import io.gq.core.service.DryRun;
-import io.gq.controller.security.SecurityIdentities;
-import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
 import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.SecurityCommand;
