@@ -3,6 +3,8 @@ package io.gq.chaos;
 import io.gq.chaos.workload.Workload;
 import io.gq.client.GqClient;
 import io.gq.client.admin.ObjectVerification;
+import io.gq.client.admin.ReplicaDescription;
+import io.gq.client.admin.TierState;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.testing.history.CheckResult;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The object store of a run with tiered topics. */
 final class TieredStore {
@@ -44,18 +47,20 @@ final class TieredStore {
 
     /** The standard checks have read every replica by now, so they have covered the evicted records. */
     static Workload.Report report(ClusterFixture cluster, int partitions) {
-        long bytes = Math.round(cluster.brokers().stream()
-                .mapToDouble(broker ->
-                        broker.metric("gq_tier_downloaded_bytes_total").orElse(0.0))
-                .sum());
         CheckResult.Builder result = new CheckResult.Builder();
-        result.expectSome("bytes read from the object store", bytes);
+        long evicted;
         try (GqClient client = cluster.connect()) {
+            evicted = client.admin().describeTopic(ChaosRun.TOPIC).replicas().stream()
+                    .map(ReplicaDescription::tier)
+                    .filter(Objects::nonNull)
+                    .mapToLong(TierState::localStartOffset)
+                    .sum();
+            result.expectSome("records that replicas have evicted", evicted);
             for (int partition = 0; partition < partitions; partition++) {
                 compare(client, new TopicPartition(ChaosRun.TOPIC, partition), result);
             }
         }
-        return new Workload.Report(result.build(), "tiering: " + bytes + " bytes read from the store", List.of());
+        return new Workload.Report(result.build(), "tiering: replicas have evicted " + evicted + " records", List.of());
     }
 
     /** A new leader needs a deletion delay before it sweeps what its predecessor has left. */
