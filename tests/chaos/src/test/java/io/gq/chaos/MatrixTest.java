@@ -85,7 +85,7 @@ class MatrixTest {
         assertThat(Matrix.shortCells())
                 .flatExtracting(Cell::kinds)
                 .doesNotHaveDuplicates()
-                .hasSize(RunOption.faults(Set.of()).size() - 12);
+                .hasSize(RunOption.faults(Set.of()).size() - 15);
         assertThat(Matrix.longCells(60)).flatExtracting(Cell::kinds).contains(FaultKind.values());
         assertThat(Matrix.longCells(60)).extracting(Cell::name).doesNotHaveDuplicates();
     }

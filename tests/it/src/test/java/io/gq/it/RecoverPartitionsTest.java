@@ -67,14 +67,16 @@ class RecoverPartitionsTest {
             startDistrusted(cluster.node(1), 1);
             startDistrusted(cluster.node(2), 2);
 
-            Tool.Run refused = admin.run("recover-partitions", TOPIC, "0", "--yes");
+            Tool.Run refused = await("both running brokers to respond")
+                    .atMost(Duration.ofSeconds(60))
+                    .until(
+                            () -> admin.run("recover-partitions", TOPIC, "0", "--yes"),
+                            run -> run.err().contains("[3]"));
             assertThat(refused.exit()).as(refused.toString()).isEqualTo(1);
-            assertThat(refused.err())
-                    .contains("GQ-1002 NO_QUORUM")
-                    .contains("[3]")
-                    .contains("--allow-missing");
+            assertThat(refused.err()).contains("GQ-1002 NO_QUORUM").contains("--allow-missing");
 
             startDistrusted(cluster.node(3), 2);
+            awaitPlan(admin, TOPIC, "0"); // a broker reports distrusted replicas before it responds to the others
             Tool.Run why = admin.run("why-no-leader", SYNCED, "0");
             assertThat(why.out())
                     .contains("the replicas on nodes [2, 3] are damaged")
@@ -187,6 +189,11 @@ class RecoverPartitionsTest {
             survivor.kill();
             assertThat(topics.append(SYNCED, 0, bytes("lost"))).isEqualTo(2);
             assertThat(topics.append(SYNCED, 0, bytes("lost too"))).isEqualTo(3);
+            await("the controller to place no replica on the dead broker")
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> admin.run("create-topic", "lost", "--replicas", "3", "--dry-run")
+                            .err()
+                            .contains("1 to 2"));
             topics.create("lost", 1, 2);
             others.forEach(BrokerProcess::kill);
             survivor.start();
