@@ -50,7 +50,7 @@ public final class LogReader {
         T run() throws IOException;
     }
 
-    /** Repeats a read during which segments were replaced, so that readers need no lock and no reference count. */
+    /** Repeats a read during which segments were replaced or removed, so that readers need no lock and no reference count. */
     private <T extends @Nullable Object> T stable(Read<T> read) throws IOException {
         while (true) {
             int rewrites = log.rewrites();
@@ -180,13 +180,18 @@ public final class LogReader {
         return Optional.empty();
     }
 
-    /** Calls back with every committed batch that begins at or after the log start, whole, in order, its CRC checked. */
+    /**
+     * Calls back with every committed batch that begins at or after the log start, whole, in order, its CRC checked.
+     *
+     * @throws BrokerException OFFSET_OUT_OF_RANGE if retention has deleted batches meanwhile
+     */
     public void visit(Consumer<ByteBuffer> visitor) {
         LogCompaction.Pin pin = log.compaction().pin();
+        long startOffset = log.startOffset();
         try (pin) {
-            visitFrom(log.startOffset(), log.highWatermark(), visitor);
+            visitFrom(startOffset, log.highWatermark(), visitor);
         } catch (IOException e) {
-            throw failed(log.startOffset(), e);
+            throw failed(startOffset, e);
         }
     }
 

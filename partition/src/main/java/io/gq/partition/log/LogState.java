@@ -79,7 +79,7 @@ final class LogState {
         cleaning = progress;
     }
 
-    /** Rises after committed segments were replaced, and before the old ones become unreadable. Needs no lock. */
+    /** Rises after committed segments were replaced or removed, and before the old ones become unreadable. Needs no lock. */
     int rewrites() {
         return rewrites;
     }
@@ -256,7 +256,9 @@ final class LogState {
     Maintenance.Work reclaim() {
         List<LogSegment> live = new ArrayList<>(segments);
         Maintenance.Work work = reclaimer.take(live);
-        segments = List.copyOf(live);
+        if (live.size() < segments.size()) {
+            replaceSegments(live);
+        }
         return work;
     }
 

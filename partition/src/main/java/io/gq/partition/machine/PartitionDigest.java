@@ -1,5 +1,7 @@
 package io.gq.partition.machine;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.log.ContentDigest;
 import io.gq.partition.log.SegmentedLog;
@@ -15,8 +17,20 @@ import io.gq.partition.log.SegmentedLog;
  */
 public record PartitionDigest(long startOffset, long endOffset, long batches, String sha256) {
 
-    /** Reads everything that is committed. */
+    /** Reads everything that is committed, and starts again if retention overtakes it. */
     static PartitionDigest of(SegmentedLog log, long cleanTo) {
+        while (true) {
+            try {
+                return read(log, cleanTo);
+            } catch (BrokerException e) {
+                if (e.code() != ErrorCode.OFFSET_OUT_OF_RANGE) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static PartitionDigest read(SegmentedLog log, long cleanTo) {
         long startOffset = log.startOffset();
         long endOffset = log.highWatermark();
         ContentDigest digest = new ContentDigest(startOffset, Long.MAX_VALUE, cleanTo);

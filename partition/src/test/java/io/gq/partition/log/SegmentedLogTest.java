@@ -1,6 +1,7 @@
 package io.gq.partition.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.BrokerException;
@@ -28,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -672,6 +674,21 @@ class SegmentedLogTest {
     }
 
     @Test
+    void shouldNotTakeSegmentsThatRetentionDeletesDuringAVisitForAFailure() throws Exception {
+        harness.appendMany(100);
+        Consumer<ByteBuffer> trimming = batch -> assertThatCode(() -> {
+                    harness.log.trim(90);
+                    harness.checkpoint();
+                    harness.log.disposal().purged(100);
+                })
+                .doesNotThrowAnyException();
+
+        assertThatThrownBy(() -> harness.log.reader().visit(trimming))
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE));
+    }
+
+    @Test
     void shouldBeginAnewWhereEverythingWasTrimmed() throws Exception {
         harness.appendMany(10);
         harness.log.trim(10);
@@ -760,6 +777,9 @@ class SegmentedLogTest {
         long read = 0;
         long offset = 0;
         while (!done.get() || offset < h.log.highWatermark()) {
+            // These name no offset that retention could pass, so they must never fail.
+            assertThat(h.log.reader().bytesBelow(offset)).isNotNegative();
+            h.log.reader().find(0).ifPresent(first -> assertThat(first.offset()).isEqualTo(first.timestampMs()));
             try {
                 Slice slice = h.log.reader().read(offset, 400);
                 for (RecordBatch batch : RecordBatches.in(slice.batches())) {
