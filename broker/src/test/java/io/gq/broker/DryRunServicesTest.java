@@ -256,7 +256,7 @@ class DryRunServicesTest {
 
     /** Returns each with the path that leads to it. */
     private static Map<Object, String> means(OfferedServices services) throws IllegalAccessException {
-        Map<Object, String> found = new IdentityHashMap<>();
+        IdentityHashMap<Object, String> found = new IdentityHashMap<>();
         visit(services, "", Collections.newSetFromMap(new IdentityHashMap<>()), found);
         return found;
     }

@@ -47,8 +47,12 @@ final class KafkaApis {
         ReassignmentApis.register(apis, env);
         ElectionApi.register(apis, env);
         QuorumApi.register(apis, env);
-        apis.wrap(new ValidateOnly(dryRuns(env.forDryRuns()))::divert);
-        apis.wrap(new MetadataCheck(() -> env.services().cluster().confirmMetadata(), env.workers())::guard);
+        MetadataCheck metadata =
+                new MetadataCheck(() -> env.services().cluster().confirmMetadata(), env.workers());
+        ApiRegistry dryRuns = dryRuns(env.forDryRuns());
+        dryRuns.wrap((key, handler) -> metadata.confirmed(handler));
+        apis.wrap(new ValidateOnly(dryRuns)::divert);
+        apis.wrap(metadata::guard);
         return apis;
     }
 

@@ -76,6 +76,19 @@ record MetadataCheck(Supplier<CompletableFuture<MetadataStatus>> confirm, Execut
                                 workers);
     }
 
+    /** A dry run never reaches the controller, without which the real request would fail. */
+    ApiHandler<ApiMessage> confirmed(ApiHandler<ApiMessage> dryRun) {
+        return (context, request) -> confirm.get()
+                .thenComposeAsync(
+                        status -> {
+                            if (!status.confirmed()) {
+                                throw unconfirmed();
+                            }
+                            return run(dryRun, context, request);
+                        },
+                        workers);
+    }
+
     /** Admin clients take every error code of these APIs as final, but repeat a request at another broker after a disconnect. */
     private static CompletableFuture<ApiMessage> runUnconfirmed(
             ApiKeys key,

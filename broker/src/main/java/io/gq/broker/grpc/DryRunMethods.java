@@ -114,6 +114,12 @@ public final class DryRunMethods {
         return (ServerCallHandler<Q, R>) found.getServerCallHandler();
     }
 
+    static boolean isDry(Message request) {
+        return dryField(request.getDescriptorForType())
+                .filter(isDry -> isDry.test(request))
+                .isPresent();
+    }
+
     /** Also looks in nested messages. */
     private static Optional<Predicate<Message>> dryField(Descriptor type) {
         for (FieldDescriptor field : type.getFields()) {

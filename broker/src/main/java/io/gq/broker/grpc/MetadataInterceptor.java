@@ -1,5 +1,6 @@
 package io.gq.broker.grpc;
 
+import com.google.protobuf.Message;
 import io.gq.broker.security.MethodTable;
 import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
@@ -7,6 +8,7 @@ import io.gq.core.TopicName;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.DryRunNames;
 import io.gq.core.service.MetadataStatus;
+import io.gq.proto.v1.DeleteRecordsRequest;
 import io.gq.proto.v1.DescribeTopicRequest;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -21,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Keeps a broker whose metadata is behind from listing too little, or from reporting something as absent. An administrative call starts after
- * a confirmation, which a listing requires. Any other call causes one only if it fails with an absence.
+ * a confirmation, which a listing and a dry run require. Any other call causes one only if it fails with an absence.
  */
 record MetadataInterceptor(ClusterService cluster) implements ServerInterceptor {
 
@@ -54,6 +56,13 @@ record MetadataInterceptor(ClusterService cluster) implements ServerInterceptor 
             return new ConfirmedFirst<>(call, method, cluster.confirmMetadata()).start(next, headers);
         }
         return next.startCall(new ConfirmedIfAbsent<>(call, cluster), headers);
+    }
+
+    /** A preview never reaches the controller, without which the real request would fail. Deleting records does not need it. */
+    private static boolean previewsMetadata(Object request) {
+        return request instanceof Message message
+                && !(request instanceof DeleteRecordsRequest)
+                && DryRunMethods.isDry(message);
     }
 
     private static boolean isAbsence(Status status, Metadata trailers) {
@@ -104,7 +113,8 @@ record MetadataInterceptor(ClusterService cluster) implements ServerInterceptor 
             // Diagnostic tools look for the coordinator's topic, which a cluster without groups lacks.
             absenceAllowed = status.confirmed()
                     || (request instanceof DescribeTopicRequest topic && TopicName.isInternal(topic.getName()));
-            rejected = !status.confirmed() && UnconfirmedListings.rejects(method, request, status);
+            rejected = !status.confirmed()
+                    && (UnconfirmedListings.rejects(method, request, status) || previewsMetadata(request));
         }
 
         @Override

@@ -72,7 +72,7 @@ public final class DescribeGroupCommand extends ClientCommand {
                     offset == null ? "-" : offset,
                     lag == null ? "-" : lag.end(),
                     lag == null ? "-" : lag.records(),
-                    lag == null ? "-" : seconds(lag.age()),
+                    lag == null || lag.age() == null ? "-" : seconds(lag.age()),
                     owner == null ? "-" : called(owner.member()),
                     owner == null ? "-" : seconds(owner.reading().since()),
                     owner == null ? "-" : owner.reading().reason());
@@ -125,7 +125,9 @@ public final class DescribeGroupCommand extends ClientCommand {
                 .with("committed", offset)
                 .with("end", lag == null ? null : lag.end())
                 .with("lag", lag == null ? null : lag.records())
-                .with("lag_ms", lag == null ? null : lag.age().toMillis())
+                .with(
+                        "lag_ms",
+                        lag == null || lag.age() == null ? null : lag.age().toMillis())
                 .with("member", owner == null ? null : owner.member().id())
                 .with("since_ms", owner == null ? null : owner.reading().since().toMillis())
                 .with("reason", owner == null ? null : owner.reading().reason());

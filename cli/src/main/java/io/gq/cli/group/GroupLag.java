@@ -13,15 +13,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far a group is behind.
  *
  * @param records not read yet, or passed by retention
- * @param age of the first record that was not read yet; zero if there is none, or it is evicted and cannot be read
+ * @param age of the first record that was not read yet; zero if there is none, and null if it is evicted and cannot be read
  */
-record GroupLag(long end, long records, Duration age) {
+record GroupLag(long end, long records, @Nullable Duration age) {
 
     private static final Duration LOOK = Duration.ofSeconds(3);
 
@@ -45,10 +47,13 @@ record GroupLag(long end, long records, Duration age) {
                 }
             });
             long deadline = System.nanoTime() + LOOK.toNanos();
+            boolean unreadable = false;
             while (!behind.isEmpty() && System.nanoTime() - deadline < 0) {
                 consumer.assign(behind);
                 behind.forEach(tp -> consumer.seek(tp, offsets.get(tp)));
-                for (ConsumedRecord first : firstRecords(consumer)) {
+                Optional<List<ConsumedRecord>> firsts = firstRecords(consumer);
+                unreadable |= firsts.isEmpty();
+                for (ConsumedRecord first : firsts.orElse(List.of())) {
                     GroupLag lag = lags.get(first.topicPartition());
                     lags.put(
                             first.topicPartition(),
@@ -59,19 +64,23 @@ record GroupLag(long end, long records, Duration age) {
                     behind.remove(first.topicPartition());
                 }
             }
+            if (unreadable) {
+                behind.forEach(
+                        tp -> lags.computeIfPresent(tp, (key, lag) -> new GroupLag(lag.end(), lag.records(), null)));
+            }
         }
         return lags;
     }
 
     /** An operator needs the offsets of a group that is stuck at a missing object. */
-    private static List<ConsumedRecord> firstRecords(Consumer consumer) {
+    private static Optional<List<ConsumedRecord>> firstRecords(Consumer consumer) {
         try {
-            return consumer.poll(LOOK);
+            return Optional.of(consumer.poll(LOOK));
         } catch (GqException e) {
             if (e.code() != ErrorCode.STORAGE_ERROR) {
                 throw e;
             }
-            return List.of();
+            return Optional.empty();
         }
     }
 }

@@ -272,12 +272,14 @@ public final class AnyBroker {
             if (notReady == null || last.code() == ErrorCode.NOT_READY) {
                 return last;
             }
+            boolean down = last.code() == ErrorCode.BROKER_UNAVAILABLE;
+            GqException cause = down ? notReady : last;
             return new GqException(
-                    last.code(),
-                    last.getMessage() + " (an earlier attempt: " + notReady.getMessage() + ")",
+                    cause.code(),
+                    cause.getMessage() + " (another attempt: " + (down ? last : notReady).getMessage() + ")",
                     last.retriable(),
                     last.outcomeUnknown(),
-                    last.hint(),
+                    cause.hint(),
                     last.retryAfter(),
                     last.getCause());
         }

@@ -33,7 +33,21 @@ record MetadataCheck(Supplier<CompletableFuture<MetadataStatus>> confirm, Suppli
     private static final Pattern LISTING = Pattern.compile(
             "GET /(?!groups|transactions)[\\w-]+|GET .*/readers|POST /(definitions/apply|acls/delete|verify)");
 
+    /** Their dry runs never reach the controller, without which the real request would fail. */
+    private static final Pattern METADATA_CHANGE =
+            Pattern.compile("PUT /topics/\\{\\w+}|(?!GET)\\w+ /(routes|quotas|issuers|adopt-store).*");
+
     Routes.Handler guard(Routes.Route route) {
+        Routes.Handler checked = checked(route);
+        if (!METADATA_CHANGE.matcher(route.method() + " " + route.path()).matches()) {
+            return checked;
+        }
+        return request -> request.principal().origin().dryRun()
+                ? require.get().thenCompose(confirmed -> attempt(route, request))
+                : checked.handle(request);
+    }
+
+    private Routes.Handler checked(Routes.Route route) {
         if (UNCHECKED.matcher(route.path()).matches()) {
             return route.handler();
         }

@@ -26,6 +26,7 @@ import io.gq.core.service.ShareGroupService.Member;
 import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.AdminGrpc;
+import io.gq.proto.v1.CreateTopicRequest;
 import io.gq.proto.v1.DeadLetterScan;
 import io.gq.proto.v1.DescribeTopicRequest;
 import io.gq.proto.v1.GroupsGrpc;
@@ -43,7 +44,9 @@ import io.gq.proto.v1.ListTopicsRequest;
 import io.gq.proto.v1.ListTransactionsRequest;
 import io.gq.proto.v1.MovesGrpc;
 import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.RebalanceRequest;
 import io.gq.proto.v1.RoutesGrpc;
+import io.gq.proto.v1.ScalingGrpc;
 import io.gq.proto.v1.SchedulesGrpc;
 import io.gq.proto.v1.SecurityGrpc;
 import io.gq.proto.v1.SettleRequest;
@@ -350,6 +353,27 @@ final class StaleReadsTest {
                             .call(1, AdminGrpc.getListTopicsMethod(), lastKnown, TIMEOUT)
                             .getLastKnown())
                     .isTrue();
+        });
+    }
+
+    @Test
+    void shouldPassNoDryRunOfAMetadataChangeWithoutTheController() {
+        simulate(scene -> {
+            var topic = CreateTopicRequest.newBuilder()
+                    .setName("new")
+                    .setPartitions(1)
+                    .setReplicas(1)
+                    .setValidateOnly(true)
+                    .build();
+            var rebalance = RebalanceRequest.newBuilder().setValidateOnly(true).build();
+            Map<String, Supplier<Object>> dryRuns = Map.of(
+                    "topic", () -> scene.client.call(1, AdminGrpc.getCreateTopicMethod(), topic, TIMEOUT),
+                    "rebalance", () -> scene.client.call(1, ScalingGrpc.getRebalanceMethod(), rebalance, TIMEOUT));
+            assertThat(scene.together(dryRuns)).hasSize(2).doesNotContainValue(RETRY);
+
+            scene.isolate(1);
+
+            assertThat(scene.together(dryRuns).values()).containsOnly(RETRY);
         });
     }
 

@@ -204,7 +204,8 @@ class TieredStorageTest {
             }
             assertThatKafkaFailsAt("holed", first);
             readers.awaitStalled(first, cause);
-            assertThat(cluster.run("describe-group", "holed-handled")).contains("holed");
+            assertThat(cluster.run("describe-group", "holed-handled", "-o", "json"))
+                    .contains("holed", "\"lag_ms\":null");
 
             Files.move(aside, missing);
 
