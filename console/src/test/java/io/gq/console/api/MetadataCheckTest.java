@@ -4,10 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.console.http.Failures;
+import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.MetadataStatus;
+import io.gq.core.service.Principal;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -70,5 +73,28 @@ final class MetadataCheckTest {
 
         assertThat(outcome).isEqualTo(expected);
         assertThat(confirmations).isEqualTo(rounds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PUT, /topics/{topic}, true",
+        "POST, /routes, true",
+        "PATCH, /quotas, true",
+        "DELETE, /issuers/{issuer}, true",
+        "POST, /topics/{topic}/truncate, false",
+        "POST, /topics/{topic}/partitions/{partition}/recover, false"
+    })
+    void shouldFailADryRunIfTheRealRequestNeedsTheController(String method, String path, boolean fails) {
+        Routes.Route route =
+                new Routes.Route(method, path, List.of(), Routes.Kind.CHANGE, request -> completedFuture("passed"));
+        Supplier<CompletableFuture<MetadataStatus>> confirm = () -> completedFuture(MetadataStatus.LAST_KNOWN);
+        MetadataCheck check =
+                new MetadataCheck(confirm, () -> confirm.get().thenAccept(MetadataStatus::requireConfirmed));
+        Request dryRun = (Request) Proxy.newProxyInstance(
+                Request.class.getClassLoader(),
+                new Class<?>[] {Request.class},
+                (self, called, arguments) -> Principal.ANONYMOUS.inDryRun());
+
+        assertThat(check.guard(route).handle(dryRun).isCompletedExceptionally()).isEqualTo(fails);
     }
 }
