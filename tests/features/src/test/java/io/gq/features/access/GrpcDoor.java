@@ -51,6 +51,7 @@ final class GrpcDoor implements Door {
         Stream.of("rate", "key_rate", "ip", "expected_cluster_id", "after", "event")
                 .forEach(name -> values.put(name, ""));
         values.putAll(Map.of("partition", 0, "partitions", 0, "offset", 0L, "id", ByteString.EMPTY, "mode", "open"));
+        values.putAll(Map.of("shards", 0, "ListTransactionsRequest.transactional_id", ""));
         values.putAll(Map.of(
                 "resource_type",
                 2,
