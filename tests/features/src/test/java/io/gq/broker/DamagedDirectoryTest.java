@@ -56,8 +56,8 @@ class DamagedDirectoryTest {
     private static final Pattern IDS = Pattern.compile("[0-9a-f-]{36}|\\d+");
 
     /** {@code DamagedFilesTest} damages the files of the Raft servers. The others are never read. */
-    private static final Pattern OMITTED =
-            Pattern.compile("raft(_replicated)?/.*|controller/raft/(?!.*/log_).*|state/(LOG|LOCK).*|gq\\.lock|native/.*");
+    private static final Pattern OMITTED = Pattern.compile(
+            "raft(_replicated)?/.*|controller/raft/(?!.*/log_).*|state/(LOG|LOCK).*|gq\\.lock|native/.*");
 
     /** A broker with reported damage may never respond. */
     private static final Duration IF_REPORTED = Duration.ofSeconds(3);
