@@ -3,8 +3,8 @@ package io.gq.client.consumer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.gq.client.internal.Backoff;
 import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.LoopPoll;
 import io.gq.client.internal.LoopThread;
-import io.gq.client.internal.PatientPoll;
 import io.gq.core.TopicPartition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -100,7 +100,7 @@ final class HandlerRun implements Progress {
     void run(Consumer consumer) {
         try {
             while (!draining() && !consumer.closed() && !Thread.currentThread().isInterrupted()) {
-                dispatch(PatientPoll.of(() -> consumer.poll(POLL)));
+                dispatch(LoopPoll.emptyOnStorageError(() -> consumer.poll(POLL)));
             }
             awaitHandlers();
             if (!consumer.closed() && !Thread.currentThread().isInterrupted()) {

@@ -3,7 +3,7 @@ package io.gq.client.transaction;
 import io.gq.client.GqException;
 import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.consumer.Consumer;
-import io.gq.client.internal.PatientPoll;
+import io.gq.client.internal.LoopPoll;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.TransactionalProducer;
 import io.gq.core.ErrorCode;
@@ -59,7 +59,7 @@ public final class TransactionalProcessor {
      */
     public void run() {
         while (running()) {
-            process(PatientPoll.of(() -> consumer.poll(POLL)));
+            process(LoopPoll.emptyOnStorageError(() -> consumer.poll(POLL)));
         }
     }
 

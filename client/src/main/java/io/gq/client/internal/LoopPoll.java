@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Polls for a loop that must outlive a missing object of a tiered topic. The consumer logs the cause, and retries its fetch. */
-public final class PatientPoll {
+public final class LoopPoll {
 
-    private PatientPoll() {}
+    private LoopPoll() {}
 
     /** A lookup that has timed out is not retried, so its failure is still thrown. */
-    public static <T> List<T> of(Supplier<List<T>> poll) {
+    public static <T> List<T> emptyOnStorageError(Supplier<List<T>> poll) {
         try {
             return poll.get();
         } catch (GqException e) {
