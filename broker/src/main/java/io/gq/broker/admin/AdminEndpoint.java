@@ -106,7 +106,9 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
     public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> out) {
         Answers.read(out, caller -> {
             ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder();
-            topics.list(caller).forEach(topic -> response.addTopics(Responses.topic(topic)));
+            topics.list(caller).stream()
+                    .filter(topic -> request.getName().isEmpty() || topic.name().equals(request.getName()))
+                    .forEach(topic -> response.addTopics(Responses.topic(topic)));
             return response.build();
         });
     }

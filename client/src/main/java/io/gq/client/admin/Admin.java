@@ -167,7 +167,7 @@ public final class Admin implements AutoCloseable {
     /** Returns a topic if it is among those that the caller may list. Only its absence needs a broker that reaches the controller. */
     public Optional<TopicDescription> findTopic(String name) {
         return listTopics(
-                        LAST_KNOWN,
+                        LAST_KNOWN.toBuilder().setName(name).build(),
                         unconfirmed -> unconfirmed.getTopicsList().stream()
                                 .anyMatch(topic -> topic.getName().equals(name)))
                 .stream()
