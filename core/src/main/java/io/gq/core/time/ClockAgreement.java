@@ -220,7 +220,7 @@ public final class ClockAgreement {
             case DISAGREES ->
                 LOG.warn(
                         "wall clock disagrees with a majority of brokers: time-based"
-                                + " retention is paused until the clocks are synchronized. aheadOfMs={}",
+                                + " retention is paused until the clocks are synchronized, and the brokers shown as unknown can be reached. aheadOfMs={}",
                         dissent);
         }
     }
