@@ -1609,7 +1609,9 @@ paths:
       tags: [Security]
       summary: Create a token, whose text is returned only once
       description: >-
-        It needs TLS or loopback, and a caller who did not log in with a token.
+        It needs TLS or loopback, and a caller who did not log in with a token. The expected id is the owner's.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewToken"}}}
@@ -1752,6 +1754,8 @@ paths:
       summary: Set or remove limits of a quota
       description: >-
         A quota without limits is deleted.
+      parameters:
+        - {$ref: "#/components/parameters/expected_id"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/QuotaChange"}}}
@@ -3443,8 +3447,9 @@ components:
         problem: {type: string, description: The check that failed.}
     Quota:
       type: object
-      required: [limits]
+      required: [limits, current_id]
       properties:
+        current_id: {type: string, description: Send it as expected_id to change the quota only while it has these limits.}
         user: {type: string, description: "A name, or <default> for every user."}
         client_id: {type: string}
         ip: {type: string}

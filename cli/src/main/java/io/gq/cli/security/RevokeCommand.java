@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -112,19 +113,22 @@ public final class RevokeCommand extends SecurityCommand {
         }
         if (dryRun.requested()) {
             rehearse(dry -> dry.deleteAcls(filters));
-            return planned(change(who, matching(security, filters)));
+            return planned(change(who, nonEmpty(matching(security, filters))));
         }
         List<Acl> shown = new ArrayList<>();
         confirmation.require(terminal, () -> {
-            shown.addAll(matching(security, filters));
+            shown.addAll(nonEmpty(matching(security, filters)));
             return change(who, shown);
         });
-        List<Acl> removed = nonEmpty(shown.isEmpty() ? security.deleteAcls(filters) : deleteExactly(security, shown));
+        List<Acl> listed = shown.isEmpty() ? matchingIfAllowed(security, filters) : shown;
+        List<Acl> removed =
+                nonEmpty(listed.isEmpty() ? security.deleteAcls(filters) : deleteExactly(security, listed, filters));
         reply(AclOptions.json(removed), AclOptions.text(removed));
         return ExitCodes.OK;
     }
 
-    private static List<Acl> deleteExactly(Security security, List<Acl> acls) {
+    /** Unlike the filters, the list matches no later ACL when a request is retried. */
+    private static List<Acl> deleteExactly(Security security, List<Acl> acls, List<AclFilter> filters) {
         List<Acl> removed = new ArrayList<>();
         for (int from = 0; from < acls.size(); from += FILTERS_MAX) {
             removed.addAll(security.deleteAcls(acls.stream()
@@ -133,14 +137,31 @@ public final class RevokeCommand extends SecurityCommand {
                     .map(AclFilter::of)
                     .toList()));
         }
-        return removed;
+        if (removed.size() == acls.size()) {
+            return removed;
+        }
+        // A response omits both what an earlier attempt has removed, and what the caller may see but not remove.
+        Set<Acl> remaining = Set.copyOf(matching(security, filters));
+        return acls.stream().filter(acl -> !remaining.contains(acl)).toList();
+    }
+
+    /** A caller may be allowed to remove ACLs but not to list them. */
+    private static List<Acl> matchingIfAllowed(Security security, List<AclFilter> filters) {
+        try {
+            return matching(security, filters);
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNAUTHORIZED) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     private static List<Acl> matching(Security security, List<AclFilter> filters) {
-        return nonEmpty(filters.stream()
+        return filters.stream()
                 .flatMap(filter -> security.acls(filter).stream())
                 .distinct()
-                .toList());
+                .toList();
     }
 
     private static Change change(String principal, List<Acl> matching) {

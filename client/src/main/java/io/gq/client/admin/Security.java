@@ -122,11 +122,8 @@ public final class Security {
 
     /** Replaces a password, and ends the sessions that used the old one. It needs TLS or loopback. */
     public void setPassword(String name, String password) {
-        // A user may lack the permission for a lookup, and needs none, because a session ends with its user.
-        boolean own = requireConfidential().principal().equals(Principal.USER + ":" + name);
-        var method = SecurityGrpc.getSetPasswordMethod();
         sendPassword(
-                own ? method : admin.bound(method, NamedObject.user(name)),
+                boundToUser(SecurityGrpc.getSetPasswordMethod(), name, requireConfidential()),
                 SetPasswordRequest.newBuilder()
                         .setName(name)
                         .setPassword(password)
@@ -163,7 +160,8 @@ public final class Security {
                 .setDescription(description)
                 .setLifetimeMs(lifetime.plusNanos(999_999).toMillis()) // rounding down to 0 would make it unlimited
                 .build();
-        CreateTokenResponse created = admin.plain(SecurityGrpc.getCreateTokenMethod(), request);
+        CreateTokenResponse created =
+                admin.plain(boundToUser(SecurityGrpc.getCreateTokenMethod(), owner, status()), request);
         return new Token.Issued(SecurityCodec.token(created.getToken()), created.getText());
     }
 
@@ -189,7 +187,10 @@ public final class Security {
         admin.plain(SecurityGrpc.getCreateAclsMethod(), SecurityCodec.acls(acls));
     }
 
-    /** Deletes the ACLs that match any of the filters, and returns them. */
+    /**
+     * Deletes the ACLs that match any of the filters, and returns them. A retry after a lost response applies the filters again, and returns
+     * only its own matches. To delete exactly the ACLs that {@link #acls} returned, pass {@link AclFilter#of} of each.
+     */
     public List<Acl> deleteAcls(List<AclFilter> filters) {
         DeleteAclsRequest.Builder request = DeleteAclsRequest.newBuilder();
         filters.forEach(filter -> request.addFilters(binding(filter)));
@@ -272,6 +273,14 @@ public final class Security {
                 RestoreSecurityRequest.newBuilder()
                         .setEntries(ByteString.copyFrom(entries.duplicate()))
                         .build());
+    }
+
+    /** Users may lack the permission to look themselves up, and need none, because a session ends with its user. */
+    private <Q, R> MethodDescriptor<Q, R> boundToUser(
+            MethodDescriptor<Q, R> method, String name, SecurityStatus caller) {
+        return caller.principal().equals(Principal.USER + ":" + name)
+                ? method
+                : admin.bound(method, NamedObject.user(name));
     }
 
     /** A retry can be rejected because the first attempt took effect, and the caller must then keep the password. */

@@ -27,13 +27,15 @@ record LimitsResource(Cluster cluster) {
             @Nullable String user,
             @Nullable String clientId,
             @Nullable String ip,
-            Map<String, Double> limits) {
+            Map<String, Double> limits,
+            String currentId) {
         static QuotaView of(Quota quota) {
             return new QuotaView(
                     quota.entity().user(),
                     quota.entity().clientId(),
                     quota.entity().ip(),
-                    quota.limits());
+                    quota.limits(),
+                    Identity.ofQuota(quota).id());
         }
 
         String key() {
@@ -75,7 +77,7 @@ record LimitsResource(Cluster cluster) {
                 "limit",
                 "after",
                 "q");
-        routes.change("PATCH", "/quotas", this::alterQuota);
+        routes.change("PATCH", "/quotas", this::alterQuota, Request.EXPECTED_ID);
         routes.get(
                 "/tenants",
                 request -> completedFuture(Page.byName(
@@ -107,9 +109,10 @@ record LimitsResource(Cluster cluster) {
         Map<String, Double> set = requireNonNullElse(body.set(), Map.of());
         Set<String> unset = requireNonNullElse(body.unset(), Set.of());
         Inputs.check(!set.isEmpty() || !unset.isEmpty(), "Send at least one limit in set or unset.");
+        QuotaEntity entity = new QuotaEntity(body.user(), body.clientId(), body.ip());
         return admin().alterQuota(
-                        request.principal(),
-                        new QuotaEntity(body.user(), body.clientId(), body.ip()),
+                        request.expecting(Identity.Kind.QUOTA, Identity.quotaName(entity)),
+                        entity,
                         set,
                         unset,
                         body.dryRun());

@@ -117,7 +117,7 @@ record UsersResource(Cluster cluster) {
                 Request.EXPECTED_ID);
         routes.change("PUT", "/users/{user}/password", this::setPassword, Request.EXPECTED_ID);
         routes.get("/tokens", this::tokens, "limit", "after", "q", "sort");
-        routes.change("POST", "/tokens", this::createToken);
+        routes.change("POST", "/tokens", this::createToken, Request.EXPECTED_ID);
         routes.change(
                 "DELETE",
                 "/tokens/{token}",
@@ -181,9 +181,10 @@ record UsersResource(Cluster cluster) {
         request.principal().origin().requireConfidential();
         Duration lifetime =
                 Duration.ofMillis(Inputs.range("lifetime_ms", body.lifetimeMs(), 0, BrokerHeaders.TIME_MS_MAX));
+        String owner = Inputs.required("owner", body.owner());
         return admin().createToken(
-                        request.principal(),
-                        Inputs.required("owner", body.owner()),
+                        request.expecting(Identity.Kind.USER, owner),
+                        owner,
                         requireNonNullElse(body.description(), ""),
                         lifetime)
                 .thenApply(issued -> new Response(201, TokenView.of(issued.token(), issued.text())));

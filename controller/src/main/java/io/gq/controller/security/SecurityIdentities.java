@@ -28,6 +28,9 @@ public final class SecurityIdentities {
             case ALTER_CREDENTIALS ->
                 Optional.of(image.identity(USER, command.getAlterCredentials().getUser()));
             case DELETE_USER -> Optional.of(image.identity(USER, command.getDeleteUser()));
+            case CREATE_TOKEN ->
+                Optional.of(
+                        image.identity(USER, command.getCreateToken().getToken().getOwner()));
             case PUT_TENANT ->
                 Optional.of(image.identity(TENANT, command.getPutTenant().getName()));
             case DELETE_TENANT -> Optional.of(image.identity(TENANT, command.getDeleteTenant()));

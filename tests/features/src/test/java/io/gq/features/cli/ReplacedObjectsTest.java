@@ -310,6 +310,32 @@ class ReplacedObjectsTest {
     }
 
     @Test
+    void shouldCreateNoTokenForASuccessorInARetry() {
+        BooleanSupplier hasToken = () -> admin.security().tokens().stream()
+                .anyMatch(token -> token.owner().equals(name));
+        run(List.of(USER));
+
+        Tool.Run late = losingResponse("gq-admin create-token NAME", hasToken, () -> run(List.of(DELETE_USER, USER)));
+
+        assertThat(late.err()).contains("was deleted and created again");
+        assertThat(hasToken.getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void shouldRevokeNoLaterAclInARetry() {
+        run(List.of("gq-admin grant NAME --operation read --topic first"));
+
+        Tool.Run revoked = losingResponse(
+                "gq-admin revoke NAME --all",
+                () -> grantedTopics().isEmpty(),
+                () -> run(List.of("gq-admin grant NAME --operation read --topic later")));
+
+        assertThat(revoked.exit()).as(revoked.err()).isZero();
+        assertThat(revoked.out()).contains("first").doesNotContain("later");
+        assertThat(grantedTopics()).containsExactly("later");
+    }
+
+    @Test
     void shouldNotCancelADelayedRecordOrAJobOfASuccessorInARetry() {
         List<String> delayed = List.of(TOPIC, "gq produce NAME --delay 30d <<< v");
         BooleanSupplier none = () -> client.schedules().next(name, 1).next().isEmpty();
@@ -335,10 +361,7 @@ class ReplacedObjectsTest {
                 expand("gq-admin revoke NAME --all"));
 
         assertThat(revoked.exit()).as(revoked.err()).isZero();
-        assertThat(admin.security().acls(AclFilter.ANY))
-                .filteredOn(acl -> acl.principal().endsWith(name))
-                .extracting(Acl::name)
-                .containsExactly("later");
+        assertThat(grantedTopics()).containsExactly("later");
     }
 
     @Test
@@ -434,6 +457,13 @@ class ReplacedObjectsTest {
         return admin.security().users().stream()
                 .filter(found -> found.user().name().equals(name))
                 .findFirst();
+    }
+
+    private List<String> grantedTopics() {
+        return admin.security().acls(AclFilter.ANY).stream()
+                .filter(acl -> acl.principal().endsWith(name))
+                .map(Acl::name)
+                .toList();
     }
 
     private long producerId() {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,11 +101,7 @@ class RestOidcTest {
         creations.forEach((path, create) -> {
             Supplier<String> createAndList = () -> {
                 create.run();
-                String query = path.replaceFirst("/(\\w+)$", "?q=$1");
-                return path + "?expected_id="
-                        + json(200, "GET", query, "", admin)
-                                .requiredAt("/items/0/current_id")
-                                .asText();
+                return path + "?expected_id=" + currentId(path.replaceFirst("/(\\w+)$", "?q=$1"));
             };
             String first = createAndList.get();
             assertThat(send("DELETE", first, "", admin).statusCode()).isIn(200, 204);
@@ -113,6 +110,41 @@ class RestOidcTest {
             assertThat(send("DELETE", first, "", admin).statusCode()).as(path).isEqualTo(409);
             assertThat(send("DELETE", second, "", admin).statusCode()).isIn(200, 204);
         });
+    }
+
+    @Test
+    void shouldCreateATokenOnlyForTheUserThatWasListed() {
+        Supplier<String> createAndList = () -> {
+            json(201, "POST", "/users", "{'name':'holder'}", admin);
+            return "/tokens?expected_id=" + currentId("/users?q=holder");
+        };
+        String first = createAndList.get();
+        assertThat(send("DELETE", "/users/holder", "", admin).statusCode()).isEqualTo(204);
+        String second = createAndList.get();
+
+        json(409, "POST", first, "{'owner':'holder'}", admin);
+        json(201, "POST", second, "{'owner':'holder'}", admin);
+    }
+
+    @Test
+    void shouldChangeAQuotaOnlyWhileItHasTheLimitsThatWereListed() {
+        IntFunction<String> setAndList = rate -> {
+            String limit = "{'user':'limited','set':{'request_rate':" + rate + "}}";
+            assertThat(send("PATCH", "/quotas", limit, admin).statusCode()).isEqualTo(204);
+            return "/quotas?expected_id=" + currentId("/quotas?q=limited");
+        };
+        String first = setAndList.apply(5);
+        String second = setAndList.apply(6);
+        String removal = "{'user':'limited','unset':['request_rate']}";
+
+        assertThat(send("PATCH", first, removal, admin).statusCode()).isEqualTo(409);
+        assertThat(send("PATCH", second, removal, admin).statusCode()).isEqualTo(204);
+    }
+
+    private String currentId(String listing) {
+        return json(200, "GET", listing, "", admin)
+                .requiredAt("/items/0/current_id")
+                .asText();
     }
 
     @Test

@@ -4,7 +4,7 @@ import { exactBytes, parseBytes } from '../../lib/format.js';
 import { openAction } from '../../ui/action.js';
 
 /** @import { Field } from '../../ui/field.js' */
-/** @typedef {Omit<Api['Quota'], 'limits'>} Entity */
+/** @typedef {Omit<Api['Quota'], 'limits' | 'current_id'>} Entity */
 
 export const DEFAULT = '<default>';
 
@@ -87,7 +87,7 @@ function openQuota(title, entityFields, entityOf, quota) {
       if (!limits.length) throw new Error(`${quota ? 'Change' : 'Enter'} at least one rate.`);
       const set = Object.fromEntries(limits.filter(({ rate }) => rate).map(({ key, rate }) => [key, rate]));
       const unset = limits.filter(({ rate }) => !rate).map(({ key }) => key);
-      await api('patch', '/quotas', {}, { ...entityOf(values), set, unset });
+      await api('patch', '/quotas', { expected_id: quota?.current_id }, { ...entityOf(values), set, unset });
       return `Set the quota of ${describeEntity(entityOf(values))}.`;
     },
   });
@@ -124,19 +124,19 @@ export const setQuota = (user = '') =>
 
 /** @param {Api['Quota']} quota */
 export function changeQuota(quota) {
-  const { limits: _, ...entity } = quota;
+  const entity = { user: quota.user, client_id: quota.client_id, ip: quota.ip };
   openQuota(`Change quota of ${describeEntity(entity)}`, {}, () => entity, quota);
 }
 
 /** @param {Api['Quota']} quota */
-export const deleteQuota = ({ limits, ...entity }) =>
+export const deleteQuota = ({ limits, current_id: expected_id, ...entity }) =>
   openAction({
     title: 'Delete quota',
     about: `Removes all rate limits of ${describeEntity(entity)}. A less specific quota applies afterwards, if there is one.`,
     destructive: true,
     command: () => cli('gq-admin delete-quota', [], entityOptions(entity)),
     async run() {
-      await api('patch', '/quotas', {}, { ...entity, unset: Object.keys(limits) });
+      await api('patch', '/quotas', { expected_id }, { ...entity, unset: Object.keys(limits) });
       return `Deleted the quota of ${describeEntity(entity)}.`;
     },
   });

@@ -16,13 +16,14 @@ import { credentialsDenied } from './denied.js';
 import { userLink } from './links.js';
 import { reveal } from './secret.js';
 
-const createToken = (owner = ownName()) =>
+/** @param {string} [shown] @param {string} [shownId] the id of the user on the screen */
+const createToken = (shown = ownName(), shownId = undefined) =>
   openAction({
     title: 'Create token',
     about: 'A token has the permissions of its owner, but cannot create credentials. It is shown only once.',
     fields: {
       description: { label: 'Description', placeholder: 'What the token is for' },
-      owner: { label: 'Owner', value: owner, required: true, half: true },
+      owner: { label: 'Owner', value: shown, required: true, half: true },
       expires: {
         label: 'Lifetime',
         value: '90d',
@@ -37,7 +38,8 @@ const createToken = (owner = ownName()) =>
       const lifetime_ms = optional(expires.trim(), parseDuration);
       // The API takes 0 to mean unlimited.
       if (lifetime_ms === 0) throw new Error(`Invalid lifetime: ${expires} (expected: > 0, or empty for unlimited)`);
-      const created = await api('post', '/tokens', {}, { owner: owner.trim(), description, lifetime_ms });
+      const expected_id = owner.trim() === shown ? shownId : undefined;
+      const created = await api('post', '/tokens', { expected_id }, { owner: owner.trim(), description, lifetime_ms });
       reveal('token', created.owner, created.token ?? '');
     },
   });
@@ -94,8 +96,8 @@ export const Tokens = component(() => {
 });
 
 export const UserTokens = component(
-  /** @param {{ owner: string }} props */
-  ({ owner }) => {
+  /** @param {{ owner: string, ownerId?: string }} props */
+  ({ owner, ownerId }) => {
     const similar = useResource(owner, (abort) =>
       allPages((page) => api('get', '/tokens', { q: owner, ...page }, undefined, abort)),
     );
@@ -104,7 +106,7 @@ export const UserTokens = component(
       loaded(similar, (tokens) =>
         table({ ...LAYOUT, rows: tokens.filter((token) => token.owner === owner), empty: noTokens() }),
       ),
-      actionButton('Create token', () => createToken(owner), { disabledBecause: credentialsDenied() }),
+      actionButton('Create token', () => createToken(owner, ownerId), { disabledBecause: credentialsDenied() }),
     );
   },
 );

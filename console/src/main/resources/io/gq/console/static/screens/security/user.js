@@ -36,7 +36,7 @@ const details = (user) => [
     }),
   ),
   UserAcls({ user }),
-  UserTokens({ owner: user.name }),
+  UserTokens({ owner: user.name, ownerId: user.current_id }),
   UserQuotas({ user: user.name }),
 ];
 
