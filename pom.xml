@@ -42,7 +42,6 @@
     <module>tests/arch</module>
     <module>tests/cluster</module>
     <module>tests/it</module>
-    <module>tests/features</module>
     <module>tests/chaos</module>
     <module>tests/simulation</module>
     <module>tests/fuzz</module>

@@ -53,5 +53,5 @@ if $list; then
   exit 0
 fi
 # One module at a time: two clusters under load miss their deadlines on a small machine.
-exec mvn -B -T1 -Djacoco.skip -pl tests/it,tests/features,tests/simulation -am -Dtest="$(IFS=, && echo "${classes[*]}")" -Dgroups=long -DexcludedGroups= \
+exec mvn -B -T1 -Djacoco.skip -pl tests/it,tests/simulation -am -Dtest="$(IFS=, && echo "${classes[*]}")" -Dgroups=long -DexcludedGroups= \
   -Dsurefire.failIfNoSpecifiedTests=false -Dsurefire.reportNameSuffix=long verify

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>gq-tests-cluster</artifactId>
   <name>gq-tests-cluster</name>
-  <description>Clusters of broker processes, and load on them whose history is recorded: what tests/it, tests/features and tests/chaos share</description>
+  <description>Clusters of broker processes, and load on them whose history is recorded: what tests/it and tests/chaos share</description>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-cli</artifactId></dependency>

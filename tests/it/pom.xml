@@ -9,7 +9,7 @@
   </parent>
   <artifactId>gq-tests-it</artifactId>
   <name>gq-tests-it</name>
-  <description>Integration tests: several broker processes</description>
+  <description>Integration tests, on real brokers</description>
   <properties>
     <test.jvm.args>-Dgq.it.archives=${maven.multiModuleProjectDirectory}/target/archives</test.jvm.args>
     <test.timeout>3 m</test.timeout>
@@ -21,5 +21,13 @@
     <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-tests-cluster</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <!-- Its StandardAuthorizer is the oracle for the ACL rules. -->
+      <groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version><scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>org.apache.kafka</groupId><artifactId>kafka-raft</artifactId></exclusion>
+        <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 </project>

@@ -1,4 +1,4 @@
-/** Integration tests against real broker processes. */
+/** Integration tests on real brokers. */
 @NullMarked
 package io.gq.it;
 

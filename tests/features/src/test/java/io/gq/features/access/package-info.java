@@ -1,5 +1,0 @@
-/** Who may use each API of a cluster in enforced mode. */
-@NullMarked
-package io.gq.features.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The guards and dry runs of the command-line tools, against a real broker. */
-@NullMarked
-package io.gq.features.cli;
-
-import org.jspecify.annotations.NullMarked;

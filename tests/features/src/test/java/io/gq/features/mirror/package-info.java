@@ -1,4 +1,0 @@
-@NullMarked
-package io.gq.features.mirror;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,135 @@
+package io.gq.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.cli.Tool;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.client.consumer.Consumer;
+import io.gq.client.producer.Producer;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
+import io.gq.it.cluster.AdminTool;
+import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.RawClient;
+import io.gq.it.cluster.SharedCluster;
+import io.gq.it.cluster.Topics;
+import io.gq.it.load.ReplicaScan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Log compaction on three brokers. */
+@Tag("cluster")
+@Order(25)
+@SharedCluster(SharedCluster.FAULTY)
+class CompactionTest {
+
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Map<String, String> EAGER =
+            Map.of("cleanup_policy", "compact", "max_compaction_lag_ms", "1", "delete_retention_ms", "100");
+
+    /** More than the harness keeps in the Raft log for a lagging replica. */
+    private static final int UPDATES = 150;
+
+    @Test
+    void shouldNotReviveADeletedKeyOnAReplicaThatWasAway(ClusterFixture cluster) {
+        Topics topics = new Topics(cluster);
+        topics.create("away", 1, 3, Map.of("cleanup_policy", "compact"));
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                Producer producer = client.producer().build()) {
+            producer.sendAndWait(ProducerRecord.ofText("away", "deleted", "1"));
+            producer.sendAndWait(ProducerRecord.ofText("away", "kept", "1"));
+            topics.awaitReplicasEqual("away");
+            BrokerProcess away = topics.followers("away", 0).get(0);
+            away.terminate();
+            producer.sendAndWait(ProducerRecord.of("away", Topics.bytes("deleted"), null));
+            // The first compaction may spare the last record, and later ones wait for the replica that is away.
+            producer.sendAndWait(ProducerRecord.ofText("away", "hot", "first"));
+            topics.alter("away", EAGER);
+            BrokerProcess leader = topics.leader("away", 0);
+            await().atMost(LONG)
+                    .until(() -> leader.metric("gq_compaction_pending_offsets").orElse(0.0) > 0);
+            for (int i = 0; i < UPDATES; i++) {
+                producer.sendAndWait(ProducerRecord.ofText("away", "hot", "update-" + i));
+            }
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThat(records(leader, "away"))
+                            .contains("kept=1")
+                            .noneMatch(record -> record.startsWith("deleted")));
+
+            cluster.startAll();
+
+            for (BrokerProcess broker : cluster.brokers()) {
+                await().atMost(LONG)
+                        .untilAsserted(() -> assertThat(records(broker, "away"))
+                                .containsExactly("kept=1", "hot=update-" + (UPDATES - 1)));
+            }
+            assertThat(away.output()).contains("snapshot installed");
+            Tool.Run verified = new AdminTool(cluster).run("verify", "away", "-o", "json");
+            assertThat(verified.exit()).as(verified.out() + verified.err()).isZero();
+            assertThat(verified.out()).containsPattern("\"records_compared\" *: *true");
+        }
+    }
+
+    @Test
+    void shouldVerifyAndServeWhileOneReplicaHasPausedItsCleaner(ClusterFixture cluster) {
+        Topics topics = new Topics(cluster);
+        AdminTool admin = new AdminTool(cluster);
+        topics.create("paused", 1, 3, EAGER);
+        BrokerProcess paused = topics.followers("paused", 0).get(0);
+        String node = Integer.toString(paused.node());
+        assertThat(admin.run("set-config", "--broker", node, "compaction.bytes_per_second=0")
+                        .exit())
+                .isZero();
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                Producer producer = client.producer().build();
+                Consumer consumer = client.consumer().build()) {
+            assertThatThrownBy(() -> producer.sendAndWait(ProducerRecord.ofText("paused", "no key")))
+                    .isInstanceOfSatisfying(
+                            GqException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.KEY_REQUIRED));
+            producer.sendAndWait(ProducerRecord.ofText("paused", "k", "1"));
+            producer.sendAndWait(ProducerRecord.ofText("paused", "k", "2").deliverAfter(Duration.ofMillis(200)));
+            BrokerProcess leader = topics.leader("paused", 0);
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThat(records(leader, "paused")).containsExactly("k=2"));
+
+            assertThat(records(paused, "paused")).contains("k=1");
+            Tool.Run verified = admin.run("verify", "paused");
+            assertThat(verified.exit()).as(verified.out() + verified.err()).isZero();
+            assertThat(verified.out()).contains("a replica is still compacting");
+            assertThat(leader.metric("gq_compaction_removed_records_total").orElseThrow())
+                    .isPositive();
+
+            consumer.assignTopics(List.of("paused"));
+            consumer.seekToStart(consumer.partitionsOf("paused"));
+            List<String> values = new ArrayList<>();
+            await().pollInSameThread().atMost(LONG).until(() -> {
+                consumer.poll(Duration.ofMillis(50)).forEach(record -> values.add(record.valueText()));
+                return !values.isEmpty();
+            });
+            assertThat(values).containsExactly("2");
+        } finally {
+            var unused = admin.run("set-config", "--broker", node, "compaction.bytes_per_second=64MB");
+        }
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(records(paused, "paused")).containsExactly("k=2"));
+    }
+
+    private static List<String> records(BrokerProcess broker, String topic) {
+        try (RawClient client = new RawClient(broker.address())) {
+            return ReplicaScan.of(client, "replica", new TopicPartition(topic, 0)).stream()
+                    .flatMap(scan -> scan.rows().stream())
+                    .map(row -> row.key() + "=" + row.value())
+                    .toList();
+        }
+    }
+}

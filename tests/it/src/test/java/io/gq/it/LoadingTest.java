@@ -1,0 +1,201 @@
+package io.gq.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.client.admin.NewTopic;
+import io.gq.client.admin.TopicDescription;
+import io.gq.client.consumer.Consumer;
+import io.gq.client.consumer.OffsetReset;
+import io.gq.client.load.LoadedQueue;
+import io.gq.client.load.PartitionLoader;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.service.ReadLevel;
+import io.gq.it.cluster.AdminTool;
+import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.SharedCluster;
+import io.gq.it.cluster.Topics;
+import io.gq.proto.v1.QueueRecord;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("cluster")
+@Order(27)
+@SharedCluster(SharedCluster.FAULTY)
+class LoadingTest {
+
+    /** More than one request spans. */
+    private static final long START = 3L << 42;
+
+    private static final int BATCHES = 240;
+
+    @Test
+    void shouldLoadEveryRecordOnceWithTwoLoadersWhileTheLeaderIsKilled(ClusterFixture cluster) {
+        Topics topics = new Topics(cluster);
+        TopicPartition partition = new TopicPartition("loaded", 0);
+        NewTopic wanted = NewTopic.of("loaded", 1, 3);
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            TopicDescription topic = client.loads().create(wanted, "source");
+            assertThat(client.loads().create(wanted, "source").id()).isEqualTo(topic.id());
+            assertFails(() -> client.loads().create(wanted, "another"), ErrorCode.TOPIC_EXISTS);
+            assertThat(topics.produce("loaded", 0, Topics.batch(Topics.bytes("early")))
+                            .getError()
+                            .getName())
+                    .isEqualTo("TOPIC_LOADING");
+
+            BrokerProcess leader = topics.leader("loaded", 0);
+            try (PartitionLoader first = client.loads().partition(topic, 0);
+                    PartitionLoader second = client.loads().partition(topic, 0)) {
+                for (int i = 0; i < BATCHES; i++) {
+                    first.append(batch(i));
+                    if (i == BATCHES / 2) {
+                        leader.kill();
+                    }
+                    second.append(batch(i));
+                }
+                second.flush();
+                first.advanceStart(START + 1);
+                leader.start();
+                long end = START + 3L * BATCHES - 1;
+                assertThat(first.endOffset()).isEqualTo(end);
+                assertThat(offsets(client, partition, end))
+                        .containsExactlyElementsOf(LongStream.range(START + 1, end)
+                                .filter(offset -> (offset - START) % 3 < 2)
+                                .boxed()
+                                .toList());
+                client.groups().setOffsets("loaded-readers", Map.of(partition, START + 4));
+
+                assertThat(client.loads().open(topic, List.of()).loading()).isFalse();
+                assertThat(client.loads().open(topic, List.of()).source()).isEqualTo("source");
+
+                first.append(batch(BATCHES));
+                assertFails(first::flush, ErrorCode.TOPIC_NOT_LOADING);
+                cluster.awaitReady();
+                assertThat(topics.append("loaded", 0, Topics.bytes("new"))).isEqualTo(end);
+                topics.awaitReplicasEqual("loaded");
+            }
+        }
+    }
+
+    @Test
+    void shouldDiscardOnlyTheLoadingTopicThatWasDescribed(ClusterFixture cluster) {
+        NewTopic wanted = NewTopic.of("discarded", 1, 3);
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            TopicDescription first = client.loads().create(wanted, "source");
+            assertThat(client.loads().discard(first)).isTrue();
+            TopicDescription second = client.loads().create(wanted, "source");
+            assertThat(second.id()).isNotEqualTo(first.id());
+
+            assertThat(client.loads().discard(first)).isTrue();
+            client.loads().open(second, List.of());
+            assertThat(client.loads().discard(second)).isFalse();
+
+            assertThat(client.loads().create(wanted, "source").id()).isEqualTo(second.id());
+        }
+    }
+
+    @Test
+    void shouldResumeTablesAndNotOpenATopicThatHasOnlySomeOfThem(ClusterFixture cluster) {
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            TopicDescription topic = client.loads().create(NewTopic.of("half-loaded", 1, 3), "source");
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                assertThat(new AdminTool(cluster).run("list-topics").out()).containsPattern("half-loaded .* loading");
+                assertThat(new AdminTool(cluster)
+                                .run("describe-topic", "half-loaded")
+                                .out())
+                        .contains("state loading", "source source");
+            });
+            Iterator<ByteBuffer> interrupted = IntStream.range(0, 2_000)
+                    .mapToObj(i -> i < 1_000 ? row(i) : ByteBuffer.allocate(1))
+                    .iterator();
+            try (PartitionLoader loader = client.loads().partition(topic, 0)) {
+                assertFails(() -> loader.loadTables(interrupted, Map.of()), ErrorCode.INVALID_REQUEST);
+            }
+            assertFails(() -> client.loads().open(topic, List.of()), ErrorCode.TOPIC_LOADING);
+
+            try (PartitionLoader loader = client.loads().partition(topic, 0)) {
+                loader.loadTables(
+                        IntStream.range(0, 2_000).mapToObj(LoadingTest::row).iterator(), Map.of());
+            }
+
+            ByteBuffer definition = QueueRecord.newBuilder()
+                    .setName("old")
+                    .setQueueId(ByteString.copyFrom(new byte[16]))
+                    .setLeaseMs(5_000)
+                    .setAttemptsMax(2)
+                    .setRetryFirstMs(1)
+                    .setRetryMaxMs(1)
+                    .setDeadLetterTopic("old-dead")
+                    .build()
+                    .toByteString()
+                    .asReadOnlyByteBuffer();
+            assertThat(client.loads()
+                            .open(topic, List.of(new LoadedQueue(definition, "renamed", "renamed-dead")))
+                            .loading())
+                    .isFalse();
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsInstanceOf(GqException.class)
+                    .untilAsserted(
+                            () -> assertThat(client.queues().describe("renamed").deadLetterTopic())
+                                    .isEqualTo("renamed-dead"));
+        }
+    }
+
+    /** A row that no table interprets. */
+    private static ByteBuffer row(int number) {
+        return ByteBuffer.allocate(13 + 500)
+                .putInt(5)
+                .put((byte) 'z')
+                .putInt(number)
+                .putInt(500)
+                .clear();
+    }
+
+    /** Two records, and then a gap of one offset. */
+    private static ByteBuffer batch(int number) {
+        ByteBuffer batch = Topics.batch(new byte[25_000], new byte[25_000]);
+        RecordBatch.at(batch, 0).assign(START + 3L * number, 5);
+        return batch;
+    }
+
+    private static List<Long> offsets(GqClient client, TopicPartition partition, long end) {
+        List<Long> offsets = new ArrayList<>();
+        try (Consumer consumer = client.consumer()
+                .start(OffsetReset.EARLIEST)
+                .level(ReadLevel.LINEARIZABLE)
+                .build()) {
+            consumer.assign(List.of(partition));
+            await().atMost(Duration.ofMinutes(1))
+                    .pollInterval(Duration.ofMillis(1))
+                    .pollInSameThread()
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(200)).forEach(record -> offsets.add(record.offset()));
+                        return consumer.position(partition) >= end;
+                    });
+        }
+        return offsets;
+    }
+
+    private static void assertFails(ThrowingCallable call, ErrorCode code) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        GqException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.gq.it.mirror;
+
+import org.jspecify.annotations.NullMarked;
