@@ -20,7 +20,7 @@ EOF
 classes=()
 while read -r file; do
   classes+=("$(basename "$file" .java)")
-done < <(grep -rlF '@Tag("long")' tests/{it,features,simulation}/src/test/java | LC_ALL=C sort)
+done < <(grep -rlF '@Tag("long")' tests/{it,simulation}/src/test/java | LC_ALL=C sort)
 
 part=
 list=false

@@ -3,7 +3,7 @@ package io.gq.chaos;
 import io.gq.chaos.workload.BackedUp;
 import io.gq.chaos.workload.TransactionalTopics;
 import io.gq.chaos.workload.Workload;
-import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.load.FinalRead;
 import io.gq.it.load.JobLoad;
 import io.gq.it.load.Load;
@@ -219,7 +219,7 @@ final class ChaosRun {
             return;
         }
         trouble("not whole " + WHOLE.toSeconds() + " s after the last fault, restarted: " + recovery.reasons());
-        for (BrokerProcess broker : testbed.cluster().brokers()) {
+        for (FixtureBroker broker : testbed.cluster().brokers()) {
             if (!broker.alive() || !broker.ready()) {
                 if (broker.alive()) {
                     broker.kill();

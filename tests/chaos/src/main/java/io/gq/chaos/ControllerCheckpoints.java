@@ -1,9 +1,9 @@
 package io.gq.chaos;
 
 import io.gq.chaos.workload.Workload;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.testing.history.CheckResult;
 import java.util.List;
 
@@ -33,7 +33,7 @@ final class ControllerCheckpoints {
 
     private static long logged(ClusterFixture cluster, String message) {
         return cluster.brokers().stream()
-                .map(BrokerProcess::output)
+                .map(FixtureBroker::output)
                 .flatMap(String::lines)
                 .filter(line -> line.contains(message))
                 .count();

@@ -1,7 +1,7 @@
 package io.gq.chaos;
 
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -52,7 +52,7 @@ final class DamageFault implements Fault {
     private final Damage damage;
     private final boolean mayNeedNewDisk;
     private List<Integer> taken = List.of();
-    private final List<BrokerProcess> paused = new ArrayList<>();
+    private final List<FixtureBroker> paused = new ArrayList<>();
     private boolean begun;
 
     /** @param mayNeedNewDisk whether the broker is allowed to depend on an operator who empties its data directory */
@@ -165,9 +165,9 @@ final class DamageFault implements Fault {
         List<Integer> order = new ArrayList<>(victims.takeAll());
         Collections.shuffle(order, new Random(random.nextLong()));
         taken = List.copyOf(order);
-        BrokerProcess victim = testbed.broker(order.get(0));
-        BrokerProcess lagging = testbed.broker(order.get(1));
-        BrokerProcess intact = testbed.broker(order.get(2));
+        FixtureBroker victim = testbed.broker(order.get(0));
+        FixtureBroker lagging = testbed.broker(order.get(1));
+        FixtureBroker intact = testbed.broker(order.get(2));
         pause(lagging);
         Pause.of(LAG);
         victim.kill();
@@ -182,12 +182,12 @@ final class DamageFault implements Fault {
                 + intact.node() + " is paused";
     }
 
-    private void pause(BrokerProcess broker) {
+    private void pause(FixtureBroker broker) {
         broker.pause();
         paused.add(broker);
     }
 
-    private String damage(BrokerProcess victim, RandomGenerator random) throws NotInjectedException {
+    private String damage(FixtureBroker victim, RandomGenerator random) throws NotInjectedException {
         try {
             String what = damage.to(victim.dataDir(), random);
             begun = true;
@@ -197,7 +197,7 @@ final class DamageFault implements Fault {
         }
     }
 
-    private static void awaitListening(BrokerProcess broker) {
+    private static void awaitListening(FixtureBroker broker) {
         long end = System.nanoTime() + WHOLE_AFTER.toNanos();
         while (broker.alive() && broker.get("/health/live").isEmpty() && System.nanoTime() < end) {
             Pause.of(Duration.ofMillis(200));
@@ -206,16 +206,16 @@ final class DamageFault implements Fault {
 
     @Override
     public void heal() {
-        paused.forEach(BrokerProcess::resume);
+        paused.forEach(FixtureBroker::resume);
         if (!begun) {
             taken.stream()
                     .map(testbed::broker)
                     .filter(broker -> !broker.alive())
-                    .forEach(BrokerProcess::start);
+                    .forEach(FixtureBroker::start);
         }
         Recovery recovery = new Recovery(testbed);
         if (begun && mayNeedNewDisk && !recovery.awaitWhole(WHOLE_BEFORE)) {
-            BrokerProcess victim = testbed.broker(taken.get(0));
+            FixtureBroker victim = testbed.broker(taken.get(0));
             if (victim.alive()) {
                 victim.kill();
             }

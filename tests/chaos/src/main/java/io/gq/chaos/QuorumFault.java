@@ -4,7 +4,7 @@ import static io.gq.chaos.check.QuorumCheck.hasQuorum;
 
 import io.gq.chaos.check.QuorumCheck.Observation;
 import io.gq.core.TopicPartition;
-import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.load.Load;
 import io.gq.proto.v1.AlterTopicRequest;
@@ -59,7 +59,7 @@ final class QuorumFault implements Fault {
         List<List<Integer>> pairs = findPairs();
         killed = random.nextBoolean();
         stopped = pairs.get(random.nextInt(pairs.size()));
-        stopped.stream().map(testbed::broker).forEach(killed ? BrokerProcess::kill : BrokerProcess::pause);
+        stopped.stream().map(testbed::broker).forEach(killed ? FixtureBroker::kill : FixtureBroker::pause);
         stoppedNs = System.nanoTime();
         var unused = Pause.until(PROGRESS, this::groupsWithQuorumAcknowledge); // the check reports those that do not
         return "brokers %s %s; voters %s, replicas %s"
@@ -120,7 +120,7 @@ final class QuorumFault implements Fault {
         if (!stopped.isEmpty()) {
             observe();
         }
-        stopped.stream().map(testbed::broker).forEach(killed ? BrokerProcess::start : BrokerProcess::resume);
+        stopped.stream().map(testbed::broker).forEach(killed ? FixtureBroker::start : FixtureBroker::resume);
         taken.forEach(victims::release);
     }
 

@@ -1,6 +1,6 @@
 package io.gq.chaos;
 
-import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.FixtureBroker;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -68,10 +68,10 @@ final class Recovery {
 
     /** Brokers that ended by themselves run again. Returns whom it started. */
     List<Integer> startDead() {
-        List<BrokerProcess> dead = testbed.cluster().brokers().stream()
+        List<FixtureBroker> dead = testbed.cluster().brokers().stream()
                 .filter(broker -> !broker.alive())
                 .toList();
-        dead.forEach(BrokerProcess::start);
-        return dead.stream().map(BrokerProcess::node).toList();
+        dead.forEach(FixtureBroker::start);
+        return dead.stream().map(FixtureBroker::node).toList();
     }
 }

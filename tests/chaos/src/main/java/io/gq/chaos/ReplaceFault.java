@@ -6,9 +6,9 @@ import io.gq.client.GqClient;
 import io.gq.client.admin.ScalingPlan;
 import io.gq.client.admin.ScalingStatus;
 import io.gq.client.admin.TopicDescription;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Topics;
 import io.gq.it.load.Load;
 import java.nio.file.Files;
@@ -53,8 +53,8 @@ final class ReplaceFault implements Fault {
                 Load load = Load.start(
                         cluster, "replicated", 1, Map.of("durability", "replicated"), RECORDS_PER_S, testbed.pace())) {
             List<String> replaced = new ArrayList<>();
-            for (BrokerProcess old : cluster.brokers()) {
-                BrokerProcess added = testbed.addBroker();
+            for (FixtureBroker old : cluster.brokers()) {
+                FixtureBroker added = testbed.addBroker();
                 start();
                 replace(client, old, added, random);
                 replaced.add(old.node() + " by " + added.node());
@@ -66,7 +66,7 @@ final class ReplaceFault implements Fault {
         }
     }
 
-    private void replace(GqClient client, BrokerProcess old, BrokerProcess added, RandomGenerator random) {
+    private void replace(GqClient client, FixtureBroker old, FixtureBroker added, RandomGenerator random) {
         ScalingPlan plan = client.scaling().drain(old.node());
         if (kills) {
             waitFor(
@@ -109,7 +109,7 @@ final class ReplaceFault implements Fault {
 
     private void checkReplicas(GqClient client) {
         waitFor("the end of all moves", () -> client.admin().moves().list().isEmpty());
-        Set<Integer> nodes = cluster.brokers().stream().map(BrokerProcess::node).collect(Collectors.toSet());
+        Set<Integer> nodes = cluster.brokers().stream().map(FixtureBroker::node).collect(Collectors.toSet());
         Topics topics = new Topics(cluster);
         Stream.concat(
                         Stream.of("@coordinator"),
@@ -123,7 +123,7 @@ final class ReplaceFault implements Fault {
                                                         .equals(nodes)))));
     }
 
-    private static List<Path> replicaFiles(BrokerProcess broker) {
+    private static List<Path> replicaFiles(FixtureBroker broker) {
         return REPLICA_DIRECTORIES.stream()
                 .map(broker.dataDir()::resolve)
                 .filter(Files::exists)

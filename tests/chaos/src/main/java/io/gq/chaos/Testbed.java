@@ -3,9 +3,9 @@ package io.gq.chaos;
 import io.gq.chaos.workload.LoadUser;
 import io.gq.chaos.workload.ResourceWatch;
 import io.gq.it.cluster.BrokerPorts;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SecureCluster;
 import io.gq.it.load.Pace;
 import java.nio.file.Path;
@@ -157,7 +157,7 @@ final class Testbed implements AutoCloseable {
             }
             secure = plan.has(RunOption.SECURE) ? LoadUser.secure(builder) : null;
             ClusterFixture cluster = secure == null ? builder.build() : secure.cluster();
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 int index = broker.node() - 1;
                 List<String> launcher = new ArrayList<>();
                 if (own != null) {
@@ -233,13 +233,13 @@ final class Testbed implements AutoCloseable {
         return pace;
     }
 
-    BrokerProcess broker(int node) {
+    FixtureBroker broker(int node) {
         return cluster.node(node);
     }
 
     /** Creates a further broker, without a network or disk of its own, and does not start it. */
-    BrokerProcess addBroker() {
-        BrokerProcess added = cluster.add();
+    FixtureBroker addBroker() {
+        FixtureBroker added = cluster.add();
         added.listenForKafka(added.ports().grpc() + 10_000);
         return added;
     }
@@ -290,10 +290,10 @@ final class Testbed implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(String.valueOf(poweroff)));
         nodes.forEach(node -> command.add(disk(node).mountPoint().toString()));
         HostCommand.run(command.toArray(String[]::new));
-        List<BrokerProcess> running =
-                nodes.stream().map(cluster::node).filter(BrokerProcess::alive).toList();
-        running.forEach(BrokerProcess::killNow);
-        running.forEach(BrokerProcess::awaitExit);
+        List<FixtureBroker> running =
+                nodes.stream().map(cluster::node).filter(FixtureBroker::alive).toList();
+        running.forEach(FixtureBroker::killNow);
+        running.forEach(FixtureBroker::awaitExit);
     }
 
     /** Mounts the disks and starts the brokers. */

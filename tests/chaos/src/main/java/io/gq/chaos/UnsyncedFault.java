@@ -1,6 +1,6 @@
 package io.gq.chaos;
 
-import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.FixtureBroker;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -45,7 +45,7 @@ final class UnsyncedFault implements Fault {
         return new UnsyncedFault(testbed, victims, acknowledged, bed -> {
             bed.cluster().killAll();
             bed.shims().forEach(Shim::heal);
-            bed.cluster().brokers().forEach(BrokerProcess::start);
+            bed.cluster().brokers().forEach(FixtureBroker::start);
         });
     }
 

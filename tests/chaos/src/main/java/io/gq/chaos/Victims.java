@@ -1,6 +1,6 @@
 package io.gq.chaos;
 
-import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.proto.v1.MetadataRequest;
 import io.gq.proto.v1.PartitionInfo;
@@ -78,15 +78,15 @@ final class Victims {
 
     List<Integer> others(int node) {
         return testbed.cluster().brokers().stream()
-                .map(BrokerProcess::node)
+                .map(FixtureBroker::node)
                 .filter(other -> other != node)
                 .toList();
     }
 
     private List<Integer> free() {
         return testbed.cluster().brokers().stream()
-                .filter(BrokerProcess::alive)
-                .map(BrokerProcess::node)
+                .filter(FixtureBroker::alive)
+                .map(FixtureBroker::node)
                 .filter(node -> !taken.contains(node))
                 .toList();
     }

@@ -10,8 +10,8 @@ import io.gq.client.jobs.NewJob;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.RecordMetadata;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -102,12 +102,12 @@ class AcknowledgementTest {
 
     /** Of three replicas the leader goes on alone. */
     private static <T> T whileMostStandStill(Topics topics, String topic, Supplier<T> task) {
-        List<BrokerProcess> others = topics.followers(topic, 0);
-        others.forEach(BrokerProcess::pause);
+        List<FixtureBroker> others = topics.followers(topic, 0);
+        others.forEach(FixtureBroker::pause);
         try {
             return task.get();
         } finally {
-            others.forEach(BrokerProcess::resume);
+            others.forEach(FixtureBroker::resume);
         }
     }
 

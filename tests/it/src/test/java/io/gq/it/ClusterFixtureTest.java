@@ -2,8 +2,8 @@ package io.gq.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class ClusterFixtureTest {
     @Test
     void shouldEndAllBrokersWhenATimeoutHasInterruptedTheTest() {
         try (ClusterFixture cluster = ClusterFixture.named("interrupted").build()) {
-            cluster.brokers().forEach(BrokerProcess::start);
+            cluster.brokers().forEach(FixtureBroker::start);
 
             Thread.currentThread().interrupt();
             try {
@@ -25,7 +25,7 @@ class ClusterFixtureTest {
                 assertThat(Thread.interrupted()).isTrue();
             }
 
-            assertThat(cluster.brokers()).noneMatch(BrokerProcess::alive);
+            assertThat(cluster.brokers()).noneMatch(FixtureBroker::alive);
         }
     }
 }

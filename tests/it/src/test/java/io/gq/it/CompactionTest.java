@@ -13,8 +13,8 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -49,13 +49,13 @@ class CompactionTest {
             producer.sendAndWait(ProducerRecord.ofText("away", "deleted", "1"));
             producer.sendAndWait(ProducerRecord.ofText("away", "kept", "1"));
             topics.awaitReplicasEqual("away");
-            BrokerProcess away = topics.followers("away", 0).get(0);
+            FixtureBroker away = topics.followers("away", 0).get(0);
             away.terminate();
             producer.sendAndWait(ProducerRecord.of("away", Topics.bytes("deleted"), null));
             // The first compaction may spare the last record, and later ones wait for the replica that is away.
             producer.sendAndWait(ProducerRecord.ofText("away", "hot", "first"));
             topics.alter("away", EAGER);
-            BrokerProcess leader = topics.leader("away", 0);
+            FixtureBroker leader = topics.leader("away", 0);
             await().atMost(LONG)
                     .until(() -> leader.metric("gq_compaction_pending_offsets").orElse(0.0) > 0);
             for (int i = 0; i < UPDATES; i++) {
@@ -68,7 +68,7 @@ class CompactionTest {
 
             cluster.startAll();
 
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 await().atMost(LONG)
                         .untilAsserted(() -> assertThat(records(broker, "away"))
                                 .containsExactly("kept=1", "hot=update-" + (UPDATES - 1)));
@@ -85,7 +85,7 @@ class CompactionTest {
         Topics topics = new Topics(cluster);
         AdminTool admin = new AdminTool(cluster);
         topics.create("paused", 1, 3, EAGER);
-        BrokerProcess paused = topics.followers("paused", 0).get(0);
+        FixtureBroker paused = topics.followers("paused", 0).get(0);
         String node = Integer.toString(paused.node());
         assertThat(admin.run("set-config", "--broker", node, "compaction.bytes_per_second=0")
                         .exit())
@@ -98,7 +98,7 @@ class CompactionTest {
                             GqException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.KEY_REQUIRED));
             producer.sendAndWait(ProducerRecord.ofText("paused", "k", "1"));
             producer.sendAndWait(ProducerRecord.ofText("paused", "k", "2").deliverAfter(Duration.ofMillis(200)));
-            BrokerProcess leader = topics.leader("paused", 0);
+            FixtureBroker leader = topics.leader("paused", 0);
             await().atMost(LONG)
                     .untilAsserted(() -> assertThat(records(leader, "paused")).containsExactly("k=2"));
 
@@ -124,7 +124,7 @@ class CompactionTest {
                 .untilAsserted(() -> assertThat(records(paused, "paused")).containsExactly("k=2"));
     }
 
-    private static List<String> records(BrokerProcess broker, String topic) {
+    private static List<String> records(FixtureBroker broker, String topic) {
         try (RawClient client = new RawClient(broker.address())) {
             return ReplicaScan.of(client, "replica", new TopicPartition(topic, 0)).stream()
                     .flatMap(scan -> scan.rows().stream())

@@ -10,9 +10,9 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.TransactionalProducer;
 import io.gq.client.queue.NewQueue;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.LeaseRequest;
@@ -64,7 +64,7 @@ class CopiedDisksTest {
         }
         backUp();
 
-        BrokerProcess broker = cluster.node(1);
+        FixtureBroker broker = cluster.node(1);
         Path copy = folder.resolve("copy");
         broker.terminate();
         DataFiles.copyTree(broker.dataDir(), copy);

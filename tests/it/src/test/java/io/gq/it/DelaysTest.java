@@ -21,8 +21,8 @@ import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ class DelaysTest {
                         producer.send(ProducerRecord.ofText("later", value).deliverAfter(Duration.ofMillis(delayMs)));
             }
             producer.flush();
-            BrokerProcess leader = topics.leader("later", 0);
+            FixtureBroker leader = topics.leader("later", 0);
             leader.kill();
             leader.start();
 
@@ -228,7 +228,7 @@ class DelaysTest {
                 return fired.size();
             };
             int before = await().atMost(LONG).until(poll, count -> count > 0);
-            BrokerProcess leader = topics.leader("named", 0);
+            FixtureBroker leader = topics.leader("named", 0);
             leader.kill();
             await().atMost(LONG).until(poll, count -> count > before + 1);
             leader.start();

@@ -3,8 +3,8 @@ package io.gq.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.Feature;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -70,7 +70,7 @@ class EndpointsTest {
         Topics topics = new Topics(cluster);
         topics.create("counted", 1, 3);
         topics.append("counted", 0, Topics.bytes("x"));
-        BrokerProcess leader = topics.leader("counted", 0);
+        FixtureBroker leader = topics.leader("counted", 0);
 
         String scraped = leader.get("/metrics").orElseThrow().body();
 

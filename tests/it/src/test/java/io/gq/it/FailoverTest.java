@@ -3,8 +3,8 @@ package io.gq.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.load.Load;
@@ -31,8 +31,8 @@ class FailoverTest {
         cluster.brokers().forEach(broker -> awaitMesh(broker, "ALIVE", "ALIVE"));
         try (Load load = Load.start(cluster, "mesh-kill", 9)) {
             load.awaitAcknowledged(200);
-            BrokerProcess victim = load.topics().leader("mesh-kill", 0);
-            List<BrokerProcess> survivors = others(cluster, victim);
+            FixtureBroker victim = load.topics().leader("mesh-kill", 0);
+            List<FixtureBroker> survivors = others(cluster, victim);
             double before = elections(survivors);
             victim.kill();
             load.awaitAcknowledged(200);
@@ -57,8 +57,8 @@ class FailoverTest {
         cluster.brokers().forEach(broker -> awaitMesh(broker, "ALIVE", "ALIVE"));
         try (Load load = Load.start(cluster, "mesh-pause", 9)) {
             load.awaitAcknowledged(200);
-            BrokerProcess victim = load.topics().leader("mesh-pause", 0);
-            List<BrokerProcess> survivors = others(cluster, victim);
+            FixtureBroker victim = load.topics().leader("mesh-pause", 0);
+            List<FixtureBroker> survivors = others(cluster, victim);
             double before = elections(survivors);
             victim.pause();
             try {
@@ -74,14 +74,14 @@ class FailoverTest {
         }
     }
 
-    private static List<BrokerProcess> others(ClusterFixture cluster, BrokerProcess than) {
+    private static List<FixtureBroker> others(ClusterFixture cluster, FixtureBroker than) {
         return cluster.brokers().stream()
                 .filter(broker -> broker.node() != than.node())
                 .toList();
     }
 
     /** Waits until the broker sees the others so, in whatever order. */
-    private static void awaitMesh(BrokerProcess broker, String... states) {
+    private static void awaitMesh(FixtureBroker broker, String... states) {
         await("mesh of broker " + broker.node())
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(50))
@@ -90,7 +90,7 @@ class FailoverTest {
                         assertThat(mesh(broker)).extracting(MeshPeer::getState).containsExactlyInAnyOrder(states));
     }
 
-    private static List<MeshPeer> mesh(BrokerProcess broker) {
+    private static List<MeshPeer> mesh(FixtureBroker broker) {
         try (RawClient client = new RawClient(broker.address())) {
             return client.admin()
                     .describeCluster(DescribeClusterRequest.getDefaultInstance())
@@ -98,12 +98,12 @@ class FailoverTest {
         }
     }
 
-    private static void awaitElections(List<BrokerProcess> survivors, double before) {
+    private static void awaitElections(List<FixtureBroker> survivors, double before) {
         await("elections of the survivors").atMost(Duration.ofSeconds(30)).until(() -> elections(survivors) > before);
     }
 
     /** Elections that replicas on the brokers stood in, over the life of their processes. */
-    private static double elections(List<BrokerProcess> brokers) {
+    private static double elections(List<FixtureBroker> brokers) {
         return brokers.stream()
                 .mapToDouble(broker -> {
                     Matcher found = ELECTIONS.matcher(

@@ -18,8 +18,8 @@ import io.gq.client.producer.RecordMetadata;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
@@ -178,7 +178,7 @@ class GroupsTest {
             System.out.println(Lateness.since(calm, members));
 
             int shards = topics.info(CoordinatorTopic.NAME).getPartitionsCount();
-            BrokerProcess coordinator = topics.leader(CoordinatorTopic.NAME, CoordinatorTopic.shardOf(topic, shards));
+            FixtureBroker coordinator = topics.leader(CoordinatorTopic.NAME, CoordinatorTopic.shardOf(topic, shards));
             List<Integer> newsBefore =
                     members.stream().map(member -> member.news.size()).toList();
             members.forEach(member -> {

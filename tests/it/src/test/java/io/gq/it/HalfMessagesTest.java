@@ -20,8 +20,8 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.service.ReadLevel;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
@@ -75,7 +75,7 @@ class HalfMessagesTest {
         }
         client.halfMessages().producer(topic, "other", any -> Decision.COMMIT).build();
         assertThat(read(topic)).isEmpty();
-        BrokerProcess leader = topics.leader(topic, 0);
+        FixtureBroker leader = topics.leader(topic, 0);
         leader.kill();
 
         producer(topic, message -> Integer.parseInt(value(message)) % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK)

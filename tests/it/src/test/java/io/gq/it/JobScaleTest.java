@@ -11,8 +11,8 @@ import io.gq.client.jobs.JobWorker;
 import io.gq.client.jobs.NewJob;
 import io.gq.client.queue.NewQueue;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -119,7 +119,7 @@ class JobScaleTest {
                         () -> client.queues().depth(QUEUE).waiting() == count);
                 assertThat(worker.drain(WAIT)).isTrue();
             }
-            assertThat(cluster.brokers()).allMatch(BrokerProcess::alive);
+            assertThat(cluster.brokers()).allMatch(FixtureBroker::alive);
             printLiveHeap(cluster.node(1));
 
             cluster.killAll();
@@ -156,7 +156,7 @@ class JobScaleTest {
         System.out.println(what + ": " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs) + " ms");
     }
 
-    private static void printLiveHeap(BrokerProcess broker) throws IOException {
+    private static void printLiveHeap(FixtureBroker broker) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process histogram = new ProcessBuilder(jcmd, Long.toString(broker.pid()), "GC.class_histogram").start();
         new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8)

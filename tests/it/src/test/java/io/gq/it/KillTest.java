@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.it.load.Load;
@@ -30,7 +30,7 @@ class KillTest {
     @Tag("long")
     void shouldLoseNothingWhenEachBrokerIsKilledInTurn(ClusterFixture cluster) {
         try (Load load = Load.start(cluster, "kill-each", 3)) {
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 broker.kill();
                 load.awaitAcknowledged(300);
                 broker.start();
@@ -65,7 +65,7 @@ class KillTest {
         Random random = new Random(seed);
         try (Load load = Load.start(cluster, "kill-again", 3)) {
             for (int round = 0; round < 4; round++) {
-                BrokerProcess victim = cluster.brokers().get(random.nextInt(3));
+                FixtureBroker victim = cluster.brokers().get(random.nextInt(3));
                 victim.kill();
                 load.awaitAcknowledged(50 + random.nextInt(200));
                 victim.start();

@@ -18,8 +18,8 @@ import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.service.ReadLevel;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.QueueRecord;
@@ -60,7 +60,7 @@ class LoadingTest {
                             .getName())
                     .isEqualTo("TOPIC_LOADING");
 
-            BrokerProcess leader = topics.leader("loaded", 0);
+            FixtureBroker leader = topics.leader("loaded", 0);
             try (PartitionLoader first = client.loads().partition(topic, 0);
                     PartitionLoader second = client.loads().partition(topic, 0)) {
                 for (int i = 0; i < BATCHES; i++) {

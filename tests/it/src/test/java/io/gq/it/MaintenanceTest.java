@@ -8,8 +8,8 @@ import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.AdminGrpc;
@@ -176,7 +176,7 @@ class MaintenanceTest {
         eventually(() -> assertThat(total("gq_controller_leader")).isOne());
         assertThat(total("gq_disk_sync_seconds_sum")).isPositive();
 
-        List<BrokerProcess> followers = topics.followers("logs", 0);
+        List<FixtureBroker> followers = topics.followers("logs", 0);
         int down = followers.get(0).node();
         try (RawClient leader = topics.leader("logs", 0).connect()) {
             assertThat(dryRunOfTransfer(leader, down)).contains("DRY_RUN_PASSED");
@@ -245,7 +245,7 @@ class MaintenanceTest {
 
     private static double total(String name) {
         return cluster.brokers().stream()
-                .filter(BrokerProcess::alive)
+                .filter(FixtureBroker::alive)
                 .mapToDouble(broker -> metric(broker.node(), name))
                 .sum();
     }

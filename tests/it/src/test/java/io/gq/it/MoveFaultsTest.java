@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.gq.client.GqClient;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ class MoveFaultsTest {
     @Test
     void shouldFinishWithoutTheSourceAndDeleteItsFilesIfItReturns() {
         List<Integer> replicas = new ArrayList<>(fill("orphaned", 3, "fsync"));
-        BrokerProcess source = topics.leader("orphaned", 0);
+        FixtureBroker source = topics.leader("orphaned", 0);
         int to = outside(replicas);
         Collections.replaceAll(replicas, source.node(), to);
 

@@ -9,9 +9,9 @@ import static org.awaitility.Awaitility.await;
 import io.gq.cli.Tool;
 import io.gq.core.ErrorCode;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ProduceResponse;
@@ -68,7 +68,7 @@ class NodeTroubleTest {
     @Test
     void shouldRefuseToStartWhenDataDirectoryIsBad() {
         ClusterFixture first = lone();
-        BrokerProcess second = single("data-dir-second").node(1);
+        FixtureBroker second = single("data-dir-second").node(1);
 
         // in use by a running broker
         second.set("data_dir", first.node(1).dataDir().toString());
@@ -113,7 +113,7 @@ class NodeTroubleTest {
 
     @Test
     void shouldNameNearestKeyWhenSettingIsUnknown() {
-        BrokerProcess broker = single("unknown-key").node(1);
+        FixtureBroker broker = single("unknown-key").node(1);
         broker.set("storage.disk_reserve_byte", "1GB");
 
         broker.start();
@@ -124,7 +124,7 @@ class NodeTroubleTest {
 
     @Test
     void shouldRefuseToStartWhenValueIsInvalid() {
-        BrokerProcess broker = single("invalid-value").node(1);
+        FixtureBroker broker = single("invalid-value").node(1);
         broker.set("max_message_size", "9GB");
 
         broker.start();
@@ -141,7 +141,7 @@ class NodeTroubleTest {
                 .as("a small disk can be mounted")
                 .isZero();
         try {
-            BrokerProcess broker = cluster.node(1);
+            FixtureBroker broker = cluster.node(1);
             broker.set("data_dir", disk.resolve("data").toString());
             broker.set("storage.disk_reserve_bytes", "32MB");
             cluster.startAll();
@@ -207,7 +207,7 @@ class NodeTroubleTest {
         }
     }
 
-    private static boolean leads(Topics topics, BrokerProcess broker) {
+    private static boolean leads(Topics topics, FixtureBroker broker) {
         return IntStream.range(0, 3).anyMatch(partition -> topics.leader("roomy", partition) == broker);
     }
 
@@ -298,7 +298,7 @@ class NodeTroubleTest {
         return cluster;
     }
 
-    private static void assertRefusesToStart(BrokerProcess broker, ErrorCode code, String value) {
+    private static void assertRefusesToStart(FixtureBroker broker, ErrorCode code, String value) {
         broker.start();
         assertThat(broker.awaitExit()).as("exit code").isNotZero();
         assertThat(broker.output()).contains(code.label()).contains(code.name()).contains(value);

@@ -3,8 +3,8 @@ package io.gq.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -74,7 +74,7 @@ class PlacementTest {
     @Test
     void shouldKeepAwayFromBrokerWhenItHoldsMoreBytes(ClusterFixture cluster) {
         Topics topics = new Topics(cluster);
-        BrokerProcess heavy =
+        FixtureBroker heavy =
                 cluster.node(topics.create("heavy", 1, 1).getPartitions(0).getReplicas(0));
         for (int i = 0; i < HEAVY_BATCHES; i++) {
             topics.append("heavy", 0, new byte[HEAVY_BATCH_BYTES]);
@@ -107,7 +107,7 @@ class PlacementTest {
         await("every broker has the topic").atMost(Duration.ofSeconds(10)).untilAsserted(() -> {
             Set<List<PartitionInfo>> answers = new HashSet<>();
             Set<String> clusterIds = new HashSet<>();
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 try (RawClient client = new RawClient(broker.address())) {
                     answers.add(client.topic("known").getPartitionsList().stream()
                             .map(p -> p.toBuilder()

@@ -18,8 +18,8 @@ import io.gq.client.queue.QueueRecord;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
@@ -75,7 +75,7 @@ class QueuesTest {
             for (int i = 0; i < RECORDS; i++) {
                 var unused = producer.send(ProducerRecord.ofText("tasks", "task-" + i));
                 if (i == RECORDS / 2) {
-                    BrokerProcess leader = topics.leader("tasks", 0);
+                    FixtureBroker leader = topics.leader("tasks", 0);
                     leader.kill();
                     leader.start();
                 }

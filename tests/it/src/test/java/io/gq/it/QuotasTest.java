@@ -25,8 +25,8 @@ import io.gq.core.security.Acl;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.security.Tenant;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SecureCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -246,7 +246,7 @@ class QuotasTest {
 
     /** Each broker enforces the limit by its own estimate, so a sum would hide one that is behind. */
     private static void awaitUsageAbove(String tenant, int bytes) {
-        for (BrokerProcess broker : secure.cluster().brokers()) {
+        for (FixtureBroker broker : secure.cluster().brokers()) {
             await().atMost(PATIENCE).until(() -> sum(broker, "gq_tenant_usage", "bytes", tenant) > bytes);
         }
     }
@@ -291,7 +291,7 @@ class QuotasTest {
                 .sum();
     }
 
-    private static double sum(BrokerProcess broker, String metric, String... labelValues) {
+    private static double sum(FixtureBroker broker, String metric, String... labelValues) {
         return broker.get("/metrics")
                 .orElseThrow()
                 .body()

@@ -3,8 +3,8 @@ package io.gq.it;
 import static io.gq.it.cluster.Topics.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -26,7 +26,7 @@ class ReadLevelsTest {
         topics.create("linear", 1, 3);
         for (int i = 0; i < 30; i++) {
             long offset = topics.append("linear", 0, bytes("value " + i));
-            BrokerProcess follower = topics.followers("linear", 0).get(i % 2);
+            FixtureBroker follower = topics.followers("linear", 0).get(i % 2);
             try (RawClient client = new RawClient(follower.address())) {
                 assertThat(client.latest("linear", 0, ReadLevel.READ_LEVEL_LINEARIZABLE)
                                 .getOffset())
@@ -62,7 +62,7 @@ class ReadLevelsTest {
             topics.append("followed", 0, bytes("value " + i));
         }
         topics.awaitReplicasEqual("followed");
-        for (BrokerProcess follower : topics.followers("followed", 0)) {
+        for (FixtureBroker follower : topics.followers("followed", 0)) {
             try (RawClient client = new RawClient(follower.address())) {
                 assertThat(client.dump("followed", 0, ReadLevel.READ_LEVEL_COMMITTED)
                                 .rows())

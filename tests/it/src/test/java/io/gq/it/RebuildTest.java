@@ -9,9 +9,9 @@ import io.gq.client.GqException;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.ErrorCode;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -39,7 +39,7 @@ class RebuildTest {
     void shouldComeBackEqualWhenDataDirectoryWasDeleted(ClusterFixture cluster) {
         try (Load load = Load.start(cluster, "wiped", 8)) { // more than are brought up at once
             load.awaitAcknowledged(6_000); // until the Raft logs no longer begin at 0: copies are needed
-            BrokerProcess victim = load.topics().leader("wiped", 0);
+            FixtureBroker victim = load.topics().leader("wiped", 0);
             String before = peerId(load.topics(), "wiped", victim);
 
             victim.kill();
@@ -65,7 +65,7 @@ class RebuildTest {
                 .toList();
         markers.forEach(marker -> topics.append("rotten", 0, bytes(marker + "y".repeat(5000))));
         topics.awaitReplicasEqual("rotten");
-        BrokerProcess victim = topics.followers("rotten", 0).get(0);
+        FixtureBroker victim = topics.followers("rotten", 0).get(0);
         String group = topics.groupId("rotten", 0);
         victim.terminate(); // after a kill, the write-ahead log would repair the segment
         Path segment = DataFiles.segments(victim.dataDir(), group).get(0);
@@ -96,7 +96,7 @@ class RebuildTest {
             topics.append("holey", 0, bytes("record " + i));
         }
         topics.awaitReplicasEqual("holey");
-        BrokerProcess victim = topics.followers("holey", 0).get(0);
+        FixtureBroker victim = topics.followers("holey", 0).get(0);
         victim.terminate(); // after a kill, the write-ahead log would restore the segment
         Files.delete(
                 DataFiles.segments(victim.dataDir(), topics.groupId("holey", 0)).get(0));
@@ -112,14 +112,14 @@ class RebuildTest {
     void shouldNameMissingReplicasWithinDeadlineWhenThereIsNoQuorum(ClusterFixture cluster) {
         Topics topics = new Topics(cluster);
         topics.create("alone", 1, 3);
-        BrokerProcess left = topics.followers("alone", 0).get(0);
-        List<BrokerProcess> gone =
+        FixtureBroker left = topics.followers("alone", 0).get(0);
+        List<FixtureBroker> gone =
                 cluster.brokers().stream().filter(broker -> broker != left).toList();
         try (GqClient client = GqClient.connect(cluster.bootstrap());
                 Producer producer =
                         client.producer().deliveryTimeout(Duration.ofSeconds(5)).build()) {
             producer.sendAndWait(ProducerRecord.ofText("alone", "before"));
-            gone.forEach(BrokerProcess::kill);
+            gone.forEach(FixtureBroker::kill);
 
             long begin = System.nanoTime();
             GqException refused = catchThrowableOfType(
@@ -147,7 +147,7 @@ class RebuildTest {
         assertThat(topics.append("alone", 0, bytes("after"))).isPositive();
     }
 
-    private static String peerId(Topics topics, String topic, BrokerProcess broker) {
+    private static String peerId(Topics topics, String topic, FixtureBroker broker) {
         return topics.replicas(topic).get(0).stream()
                 .filter(replica -> replica.getNodeId() == broker.node())
                 .map(ReplicaStatus::getPeerId)

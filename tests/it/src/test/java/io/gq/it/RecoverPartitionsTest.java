@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.gq.cli.Tool;
 import io.gq.core.CoordinatorTopic;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ReadLevel;
@@ -140,7 +140,7 @@ class RecoverPartitionsTest {
             topics.awaitReplicasEqual(CoordinatorTopic.NAME);
             String group = topics.groupId(CoordinatorTopic.NAME, 0);
 
-            cluster.brokers().forEach(BrokerProcess::terminate); // so that the entries are in the group's own files
+            cluster.brokers().forEach(FixtureBroker::terminate); // so that the entries are in the group's own files
             FileDamage.flipLastByte(openRaftLog(groupDirectory(cluster.node(2), "raft", group)));
             FileDamage.flipLastByte(openRaftLog(groupDirectory(cluster.node(3), "raft", group)));
             cluster.node(1).start();
@@ -162,8 +162,8 @@ class RecoverPartitionsTest {
         try (ClusterFixture cluster = ClusterFixture.named("recover-survivor").start()) {
             Topics topics = new Topics(cluster);
             AdminTool admin = new AdminTool(cluster);
-            BrokerProcess survivor = cluster.node(1);
-            List<BrokerProcess> others = List.of(cluster.node(2), cluster.node(3));
+            FixtureBroker survivor = cluster.node(1);
+            List<FixtureBroker> others = List.of(cluster.node(2), cluster.node(3));
             topics.create(SYNCED, 1, 3);
             topics.create(TOPIC, 1, 3, Map.of("durability", "replicated"));
             topics.append(SYNCED, 0, bytes("first"));
@@ -172,9 +172,9 @@ class RecoverPartitionsTest {
             List.of(SYNCED, TOPIC, CoordinatorTopic.NAME).forEach(topics::awaitReplicasEqual);
             int partitions = 2 + topics.info(CoordinatorTopic.NAME).getPartitionsCount();
 
-            others.forEach(BrokerProcess::kill);
-            others.forEach(BrokerProcess::wipe);
-            others.forEach(BrokerProcess::start);
+            others.forEach(FixtureBroker::kill);
+            others.forEach(FixtureBroker::wipe);
+            others.forEach(FixtureBroker::start);
             awaitPlan(admin, "--controller", "--allow-missing");
             Tool.Run refused = admin.run("recover-partitions", "--controller", "--yes");
             assertThat(refused.err()).contains("GQ-1002 NO_QUORUM").contains("from node 1 alone with --allow-missing");
@@ -195,7 +195,7 @@ class RecoverPartitionsTest {
                             .err()
                             .contains("1 to 2"));
             topics.create("lost", 1, 2);
-            others.forEach(BrokerProcess::kill);
+            others.forEach(FixtureBroker::kill);
             survivor.start();
             awaitPlan(admin, "--controller", "--survivor", "1");
             recover(admin, "--controller", "--survivor", "1");
@@ -287,7 +287,7 @@ class RecoverPartitionsTest {
         cluster.killAll();
         FileDamage.flipLastByte(openRaftLog(cluster.node(2).dataDir().resolve("controller/raft")));
         FileDamage.flipLastByte(openRaftLog(cluster.node(3).dataDir().resolve("controller/raft")));
-        cluster.brokers().forEach(BrokerProcess::start);
+        cluster.brokers().forEach(FixtureBroker::start);
 
         await("metadata recovered")
                 .atMost(Duration.ofSeconds(60))
@@ -296,13 +296,13 @@ class RecoverPartitionsTest {
                     Tool.Run done = admin.run("recover-partitions", "--controller", "--yes");
                     assertThat(done.exit()).as(done.toString()).isZero();
                 });
-        cluster.brokers().forEach(BrokerProcess::awaitReady);
+        cluster.brokers().forEach(FixtureBroker::awaitReady);
         assertThat(topics.append(SYNCED, 0, bytes("with metadata"))).isEqualTo(21);
         topics.create("new", 1, 3);
     }
 
     /** Starts the broker and waits until it says how many of its replicas may not vote. */
-    private static void startDistrusted(BrokerProcess broker, int replicas) {
+    private static void startDistrusted(FixtureBroker broker, int replicas) {
         broker.start();
         await("replicas on node " + broker.node() + " distrusted")
                 .atMost(Duration.ofSeconds(60))
@@ -310,7 +310,7 @@ class RecoverPartitionsTest {
     }
 
     /** The pages with this record and those after it never reached the disk. */
-    private static void losePayload(BrokerProcess broker, String group, String from) {
+    private static void losePayload(FixtureBroker broker, String group, String from) {
         List<Path> segments = DataFiles.segments(broker.dataDir(), group);
         Path last = segments.get(segments.size() - 1);
         byte[] content = DataFiles.read(last);
@@ -320,18 +320,18 @@ class RecoverPartitionsTest {
     }
 
     /** The last quarter of the entry headers never reached the disk. */
-    private static void loseEndOfRaftLog(BrokerProcess broker, String group) {
+    private static void loseEndOfRaftLog(FixtureBroker broker, String group) {
         Path log = openRaftLog(groupDirectory(broker, "raft_replicated", group));
         int used = used(log);
         DataFiles.overwrite(log, used - used / 4, new byte[used / 4]);
     }
 
-    private static Path groupDirectory(BrokerProcess broker, String server, String group) {
+    private static Path groupDirectory(FixtureBroker broker, String server, String group) {
         return broker.dataDir().resolve(server).resolve("groups").resolve(group);
     }
 
     /** The broker's replicas of synced topics keep all their records, but may not vote. */
-    private static void loseRecordedEnds(BrokerProcess broker) {
+    private static void loseRecordedEnds(FixtureBroker broker) {
         DataFiles.deleteTree(broker.dataDir().resolve("raft/synced-ends"));
     }
 
@@ -359,7 +359,7 @@ class RecoverPartitionsTest {
         return IntStream.range(0, count).mapToObj(RecoverPartitionsTest::record).toArray(String[]::new);
     }
 
-    private static List<String> values(BrokerProcess broker, String topic) {
+    private static List<String> values(FixtureBroker broker, String topic) {
         try (RawClient client = new RawClient(broker.address())) {
             return client.dump(topic, 0, ReadLevel.READ_LEVEL_COMMITTED).rows().stream()
                     .map(row -> StandardCharsets.UTF_8.decode(row.value()).toString())

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Topics;
 import io.gq.it.load.Load;
 import java.io.IOException;
@@ -27,13 +27,13 @@ class ReplicatedTopicTest {
     @Tag("long")
     void shouldLoseNothingWhenProcessesAreKilledAndRejoinWhenAMachineWentDown() throws IOException {
         try (ClusterFixture cluster = ClusterFixture.named("replicated").build()) {
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 broker.bootAs("first-boot-of-" + broker.node());
             }
             cluster.startAll();
             try (Load load = Load.start(cluster, "replicated", 3, REPLICATED)) {
                 String group = load.topics().groupId("replicated", 0);
-                for (BrokerProcess broker : cluster.brokers()) {
+                for (FixtureBroker broker : cluster.brokers()) {
                     assertThat(broker.dataDir().resolve("raft_replicated/groups/" + group))
                             .exists();
                     assertThat(broker.dataDir().resolve("raft/groups/" + group)).doesNotExist();
@@ -42,7 +42,7 @@ class ReplicatedTopicTest {
                         .hasMessageContaining("cannot be changed from replicated");
 
                 // the end of processes, the same machine
-                BrokerProcess first = cluster.node(1);
+                FixtureBroker first = cluster.node(1);
                 first.kill();
                 load.awaitAcknowledged(200);
                 first.start();
@@ -54,7 +54,7 @@ class ReplicatedTopicTest {
                 assertThat(cluster.outputs(100_000)).doesNotContain("rejoining group=" + group);
 
                 // the end of a machine
-                BrokerProcess second = cluster.node(2);
+                FixtureBroker second = cluster.node(2);
                 second.kill();
                 second.bootAs("second-boot-of-2");
                 load.awaitAcknowledged(200);
@@ -65,7 +65,7 @@ class ReplicatedTopicTest {
                 assertThat(second.metric("gq_partitions_distrusted")).contains(0.0);
 
                 // a machine that was stopped in order
-                BrokerProcess third = cluster.node(3);
+                FixtureBroker third = cluster.node(3);
                 third.terminate();
                 third.bootAs("second-boot-of-3");
                 third.start();
@@ -82,7 +82,7 @@ class ReplicatedTopicTest {
     void shouldStayClosedAndSayWhyWhenAllMachinesWentDown() throws IOException {
         try (ClusterFixture cluster =
                 ClusterFixture.named("replicated-all-down").build()) {
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 broker.bootAs("first");
             }
             cluster.startAll();
@@ -93,12 +93,12 @@ class ReplicatedTopicTest {
             topics.append("synced", 0, bytes("for sure"));
 
             cluster.killAll();
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 broker.bootAs("second");
                 broker.start();
             }
 
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 await("it is ready and names the partition to recover")
                         .atMost(Duration.ofSeconds(60))
                         .until(() -> broker.get("/health/ready")

@@ -4,8 +4,8 @@ import static io.gq.it.cluster.Topics.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Topics;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import java.time.Duration;
 record Rot(Path file, int position) {
 
     /** Flips a byte of a committed record. */
-    static Rot in(BrokerProcess victim, Topics topics, String topic, String marker) {
+    static Rot in(FixtureBroker victim, Topics topics, String topic, String marker) {
         Path segment = DataFiles.segments(victim.dataDir(), topics.groupId(topic, 0)).stream()
                 .filter(file -> !file.toString().contains("damaged"))
                 .filter(file -> DataFiles.indexOf(DataFiles.read(file), bytes(marker), 0) >= 0)
@@ -26,7 +26,7 @@ record Rot(Path file, int position) {
     }
 
     /** Waits until the record lies on the disk again, whole, where it is served from, and all replicas are equal. */
-    static void awaitMended(BrokerProcess victim, Topics topics, String topic, String marker) {
+    static void awaitMended(FixtureBroker victim, Topics topics, String topic, String marker) {
         String group = topics.groupId(topic, 0);
         await("replica on broker " + victim.node() + " rebuilt")
                 .atMost(Duration.ofSeconds(60))

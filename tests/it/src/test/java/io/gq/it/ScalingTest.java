@@ -14,8 +14,8 @@ import io.gq.client.jobs.NewJob;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.PartitionInfo;
 import java.time.Duration;
@@ -82,7 +82,7 @@ class ScalingTest {
         start(ClusterFixture.named("grow-killed").nodes(1));
         String clusterId = client.admin().describeCluster().clusterId();
         addTwo();
-        BrokerProcess founder = cluster.node(1);
+        FixtureBroker founder = cluster.node(1);
         founder.kill();
         founder.set("join", cluster.bootstrap());
         founder.start();
@@ -124,7 +124,7 @@ class ScalingTest {
             for (int node = 1; node <= 3; node++) {
                 cluster.add().set("join", founders);
                 cluster.startAll();
-                BrokerProcess old = cluster.node(node);
+                FixtureBroker old = cluster.node(node);
                 if (node == 1) {
                     admin("drain", "1");
                     assertThat(admin("list-brokers")).containsPattern("1 +DRAINED +yes +no +0");
@@ -150,7 +150,7 @@ class ScalingTest {
         assertThat(replicas("logs")).allMatch(nodes -> Set.copyOf(nodes).equals(Set.of(4, 5, 6)));
         process();
 
-        BrokerProcess reused = cluster.node(1);
+        FixtureBroker reused = cluster.node(1);
         reused.wipe();
         reused.set("join", cluster.node(6).address());
         reused.start();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.cli.Tool;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ReadLevel;
@@ -42,17 +42,17 @@ class ScrubTest {
             assertThat(before.exit()).as(before.out() + before.err()).isZero();
             assertThat(before.out()).contains("\"clean\":true").contains("\"verified_to_offset\":" + RECORDS);
 
-            BrokerProcess follower = topics.followers("rotten", 0).get(0);
+            FixtureBroker follower = topics.followers("rotten", 0).get(0);
             Rot.in(follower, topics, "rotten", markers.get(20));
             Rot.awaitMended(follower, topics, "rotten", markers.get(20));
 
-            BrokerProcess leader = topics.leader("rotten", 0);
+            FixtureBroker leader = topics.leader("rotten", 0);
             Rot.in(leader, topics, "rotten", markers.get(30));
             Rot.awaitMended(leader, topics, "rotten", markers.get(30));
 
             Tool.Run after = admin.run("verify", "-o", "json");
             assertThat(after.exit()).as(after.out() + after.err()).isZero();
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 try (RawClient client = new RawClient(broker.address())) {
                     assertThat(client.dump("rotten", 0, ReadLevel.READ_LEVEL_COMMITTED)
                                     .rows())

@@ -27,8 +27,8 @@ import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SecureCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -277,7 +277,7 @@ class SecurityClusterTest {
                     "security.admin_password_file",
                     secure.passwordFile("intruder").toString());
         });
-        BrokerProcess replaced = cluster.node(3);
+        FixtureBroker replaced = cluster.node(3);
         replaced.wipe();
 
         cluster.node(1).start();
@@ -294,7 +294,7 @@ class SecurityClusterTest {
 
         assertThat(cluster.node(1).output()).contains("controller state restored");
         assertThat(replaced.output()).contains("controller snapshot installed");
-        for (BrokerProcess broker : cluster.brokers()) {
+        for (FixtureBroker broker : cluster.brokers()) {
             try (GqClient anonymous =
                             secure.anonymous().bootstrap(broker.address()).build();
                     GqClient frank = secure.anonymous()
@@ -318,7 +318,7 @@ class SecurityClusterTest {
         assertThat(replaced.output()).contains("The cluster is in enforced mode");
     }
 
-    private static void assertNoSecretsIn(BrokerProcess broker, String... secrets) throws IOException {
+    private static void assertNoSecretsIn(FixtureBroker broker, String... secrets) throws IOException {
         assertThat(broker.output()).doesNotContain(secrets);
         try (Stream<Path> tree = Files.walk(broker.dataDir())) {
             for (Path file : tree.filter(Files::isRegularFile).toList()) {

@@ -2,9 +2,9 @@ package io.gq.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.it.load.Load;
@@ -26,7 +26,7 @@ class StopTest {
     void shouldFailNoCallWhenBrokersAreRestartedOneByOne(ClusterFixture cluster) {
         try (Load load = Load.start(cluster, "rolled", 3)) {
             List<List<Integer>> before = assignment(load.topics(), "rolled");
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 assertThat(broker.terminate())
                         .as("exit code of broker " + broker.node())
                         .isIn(0, 143);
@@ -46,7 +46,7 @@ class StopTest {
     void shouldHandLeadersOverBeforeStopping(ClusterFixture cluster) {
         Topics topics = new Topics(cluster);
         topics.create("handed-over", 3, 3);
-        BrokerProcess stopped = topics.leader("handed-over", 0);
+        FixtureBroker stopped = topics.leader("handed-over", 0);
         long before = System.nanoTime();
 
         stopped.terminate();
@@ -75,7 +75,7 @@ class StopTest {
 
         assertThat(assignment(topics, "restarted")).isEqualTo(before);
         assertThat(topics.append("restarted", 3, Topics.bytes("after"))).isZero();
-        for (BrokerProcess broker : cluster.brokers()) {
+        for (FixtureBroker broker : cluster.brokers()) {
             assertThat(groups)
                     .allSatisfy(group -> assertThat(DataFiles.ofGroup(broker.dataDir(), group))
                             .as("files of deleted group " + group + " on broker " + broker.node())
@@ -86,7 +86,7 @@ class StopTest {
     @Test
     void shouldLoseNothingWhenLeaderStandsStill(ClusterFixture cluster) {
         try (Load load = Load.start(cluster, "frozen", 3)) {
-            BrokerProcess leader = load.topics().leader("frozen", 0);
+            FixtureBroker leader = load.topics().leader("frozen", 0);
             leader.pause();
             try {
                 load.awaitAcknowledged(1_000); // the others must have taken over for that many

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.gq.client.GqClient;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -51,7 +51,7 @@ class StoredOnceTest {
         topics.delete("once-deleted");
 
         await("write-ahead logs emptied").atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 for (String marker : markers) {
                     assertThat(DataFiles.occurrences(broker.dataDir(), marker))
                             .as("copies of %s in %s", marker, broker.dataDir())
@@ -98,7 +98,7 @@ class StoredOnceTest {
         topics.delete("short-lived");
 
         await("files gone").atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 assertThat(groups)
                         .allSatisfy(group -> assertThat(DataFiles.ofGroup(broker.dataDir(), group))
                                 .isEmpty());
@@ -145,7 +145,7 @@ class StoredOnceTest {
             assertThat(replica.getHighWatermark()).isEqualTo(records);
         });
         await("old segments gone").atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 assertThat(DataFiles.segments(broker.dataDir(), group))
                         .as("segments of broker " + broker.node())
                         .hasSizeLessThan(before.size())
@@ -183,7 +183,7 @@ class StoredOnceTest {
         values.forEach(value -> topics.append("unchanged", 0, bytes(value)));
         topics.awaitReplicasEqual("unchanged");
 
-        for (BrokerProcess broker : cluster.brokers()) {
+        for (FixtureBroker broker : cluster.brokers()) {
             try (RawClient client = new RawClient(broker.address())) {
                 RawClient.Dump dump = client.dump("unchanged", 0, ReadLevel.READ_LEVEL_COMMITTED);
 

@@ -13,8 +13,8 @@ import io.gq.client.consumer.Consumer;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.it.cluster.BrokerPorts;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.testing.TestCertificates;
 import java.io.EOFException;
 import java.io.IOException;
@@ -57,7 +57,7 @@ class TlsClusterTest {
             assertRoundTrip(cluster, trusted(ours, ours), "logs");
             assertRefused(cluster, GqClient.builder());
             assertRefused(cluster, trusted(ours, foreign));
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 BrokerPorts ports = broker.ports();
                 for (int port : List.of(ports.raft(), ports.replicated(), ports.controller())) {
                     assertAdmitsBrokersOnly(port, ours, broker.node());
@@ -72,7 +72,7 @@ class TlsClusterTest {
         TestCertificates renewed = TestCertificates.make(
                 Files.createDirectory(keys.resolve("renewed")), "broker1", "broker2", "broker3", "alice");
         renewed.copyOver(inUse);
-        for (BrokerProcess broker : cluster.brokers()) {
+        for (FixtureBroker broker : cluster.brokers()) {
             BrokerPorts ports = broker.ports();
             for (int port : List.of(ports.raft(), ports.replicated(), ports.controller())) {
                 await().atMost(Duration.ofSeconds(60))
@@ -85,7 +85,7 @@ class TlsClusterTest {
         assertRoundTrip(cluster, trusted(renewed, renewed), "renewed");
     }
 
-    private static void speakTls(BrokerProcess broker, TestCertificates certificates) {
+    private static void speakTls(FixtureBroker broker, TestCertificates certificates) {
         String name = "broker" + broker.node();
         for (String listener : List.of("grpc", "raft", "raft_replicated", "controller")) {
             String prefix = "listeners." + listener + ".";

@@ -18,8 +18,8 @@ import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.time.Duration;
@@ -207,7 +207,7 @@ class TransactionalClientsTest {
         assertThat(coordinator().metric("gq_transactions_open")).hasValue(1.0);
     }
 
-    private BrokerProcess coordinator() {
+    private FixtureBroker coordinator() {
         Topics topics = new Topics(cluster);
         int shards = topics.info(CoordinatorTopic.NAME).getPartitionsCount();
         return topics.leader(CoordinatorTopic.NAME, CoordinatorTopic.shardOf(id, shards));

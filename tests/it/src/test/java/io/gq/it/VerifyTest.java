@@ -9,9 +9,9 @@ import io.gq.client.GqClient;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.GroupId;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Topics;
 import io.gq.store.RocksStateStore;
 import io.gq.store.RocksStateStoreConfig;
@@ -64,8 +64,8 @@ class VerifyTest {
         markers.forEach(marker -> topics.append("two-rotten", 0, bytes(marker + "y".repeat(1_500))));
         topics.awaitReplicasEqual("two-rotten");
         topics.writeSegments("two-rotten");
-        BrokerProcess leader = topics.leader("two-rotten", 0);
-        BrokerProcess follower = topics.followers("two-rotten", 0).get(0);
+        FixtureBroker leader = topics.leader("two-rotten", 0);
+        FixtureBroker follower = topics.followers("two-rotten", 0).get(0);
         Rot.in(leader, topics, "two-rotten", markers.get(20));
         Rot.in(follower, topics, "two-rotten", markers.get(30));
 
@@ -89,7 +89,7 @@ class VerifyTest {
                 .forEach(i -> topics.append("asked", 0, bytes((i == 20 ? marker : "x") + "y".repeat(500))));
         topics.awaitReplicasEqual("asked");
         topics.writeSegments("asked");
-        BrokerProcess victim = topics.followers("asked", 0).get(0);
+        FixtureBroker victim = topics.followers("asked", 0).get(0);
         Rot.in(victim, topics, "asked", marker);
 
         Tool.Run found = admin.run("verify", "asked");
@@ -141,7 +141,7 @@ class VerifyTest {
             load.join();
         }
 
-        BrokerProcess victim = topics.followers("tables", 0).get(0);
+        FixtureBroker victim = topics.followers("tables", 0).get(0);
         GroupId group = GroupId.parse(topics.groupId("tables", 0));
         assertThat(victim.metric("gq_table_replay_writes").orElseThrow()).isPositive();
         victim.terminate();
@@ -165,7 +165,7 @@ class VerifyTest {
         IntStream.range(0, 3 * RECORDS)
                 .forEach(i -> topics.append("stopped", 0, bytes((i == 20 ? marker : "x") + "y".repeat(500))));
         topics.awaitReplicasEqual("stopped");
-        BrokerProcess victim = topics.followers("stopped", 0).get(0);
+        FixtureBroker victim = topics.followers("stopped", 0).get(0);
         String group = topics.groupId("stopped", 0);
         assertThat(DirectoryCheck.of(victim.dataDir()).err()).contains("DATA_DIR_IN_USE");
         victim.terminate();

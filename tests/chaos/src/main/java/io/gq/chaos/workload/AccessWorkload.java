@@ -4,7 +4,7 @@ import io.gq.chaos.check.AccessCheck;
 import io.gq.chaos.check.AccessCheck.Probe;
 import io.gq.chaos.workload.Grants.Grant;
 import io.gq.client.ClientTls;
-import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SecureCluster;
 import io.gq.it.cluster.Topics;
@@ -59,12 +59,12 @@ public final class AccessWorkload implements Workload {
     public AccessWorkload(SecureCluster secure, Pace pace, long seed) {
         this.secure = secure;
         this.administrator = new Grants(secure, TOPIC);
-        List<BrokerProcess> brokers = secure.cluster().brokers();
+        List<FixtureBroker> brokers = secure.cluster().brokers();
         Topics topics = new Topics(secure.cluster());
         topics.create(TOPIC, 1, brokers.size()); // so that every broker can serve the fetch
         topics.append(TOPIC, 0, Topics.bytes("secret"));
         workers.repeat("grants", pace, INTERVAL, this::change);
-        for (BrokerProcess broker : brokers) {
+        for (FixtureBroker broker : brokers) {
             SplittableRandom random = new SplittableRandom(seed + broker.node());
             BrokerPoll.start(
                     workers,
@@ -95,12 +95,12 @@ public final class AccessWorkload implements Workload {
         }
     }
 
-    private RawClient connect(BrokerProcess broker) {
+    private RawClient connect(FixtureBroker broker) {
         return new RawClient(
                 broker.address(), ClientTls.trusting(secure.certificates().caFile()));
     }
 
-    private void probeSome(BrokerProcess broker, RawClient client, SplittableRandom random) {
+    private void probeSome(FixtureBroker broker, RawClient client, SplittableRandom random) {
         int count = grants.size();
         if (count > 0) {
             int age = random.nextInt(random.nextBoolean() ? count : Math.min(count, RECENT_GRANTS));
@@ -109,7 +109,7 @@ public final class AccessWorkload implements Workload {
         }
     }
 
-    private void probe(BrokerProcess broker, RawClient client, Grant grant) {
+    private void probe(FixtureBroker broker, RawClient client, Grant grant) {
         long startNs = System.nanoTime();
         accepts(client, grant)
                 .ifPresent(accepted ->
@@ -149,7 +149,7 @@ public final class AccessWorkload implements Workload {
         withdrawCurrent();
         secure.awaitPropagation();
         long settledNs = System.nanoTime();
-        for (BrokerProcess broker : secure.cluster().brokers()) {
+        for (FixtureBroker broker : secure.cluster().brokers()) {
             try (RawClient client = connect(broker)) {
                 grants.forEach(grant -> probe(broker, client, grant));
             }

@@ -12,7 +12,7 @@ import io.gq.core.security.Resource;
 import io.gq.core.security.Token;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
-import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SecureCluster;
 import io.gq.proto.v1.SecurityGrpc;
@@ -37,7 +37,7 @@ final class Grants {
 
     record Grant(String user, Token.Issued token, Withdrawal withdrawal) {}
 
-    private final List<BrokerProcess> brokers;
+    private final List<FixtureBroker> brokers;
     private final Security security;
     private final String topic;
 

@@ -2,8 +2,8 @@ package io.gq.chaos.workload;
 
 import io.gq.chaos.check.MetadataVersionCheck;
 import io.gq.chaos.check.MetadataVersionCheck.Sample;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import java.util.List;
 import java.util.Queue;
@@ -17,13 +17,13 @@ public final class MetadataWatch implements Workload {
 
     /** @param topic any topic; naming one keeps the responses small */
     public MetadataWatch(ClusterFixture cluster, String topic) {
-        for (BrokerProcess broker : cluster.brokers()) {
+        for (FixtureBroker broker : cluster.brokers()) {
             BrokerPoll.start(
                     workers, "metadata-" + broker.node(), broker::connect, client -> sample(broker, client, topic));
         }
     }
 
-    private void sample(BrokerProcess broker, RawClient client, String topic) {
+    private void sample(FixtureBroker broker, RawClient client, String topic) {
         int start = broker.starts();
         long version = client.metadata(topic).getImageVersion();
         if (broker.starts() == start) {

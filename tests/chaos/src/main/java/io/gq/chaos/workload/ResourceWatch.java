@@ -3,9 +3,9 @@ package io.gq.chaos.workload;
 import io.gq.chaos.check.ResourceCheck;
 import io.gq.chaos.check.ResourceCheck.Resource;
 import io.gq.chaos.check.ResourceCheck.Sample;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.load.Pace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,7 +42,7 @@ public final class ResourceWatch implements Workload {
      * Selects the launcher's collector and priorities, and makes the entire heap resident, so that the rest of the resident memory is
      * native. The caches are small enough to fill during the warm-up; at their default sizes, they would grow for days under this load.
      */
-    public static void configure(BrokerProcess broker) {
+    public static void configure(FixtureBroker broker) {
         Stream.of(
                         "-Xms" + HEAP_MB + "m",
                         "-Xmx" + HEAP_MB + "m",
@@ -60,7 +60,7 @@ public final class ResourceWatch implements Workload {
     }
 
     public ResourceWatch(ClusterFixture cluster, Duration run) {
-        List<BrokerProcess> brokers = cluster.brokers();
+        List<FixtureBroker> brokers = cluster.brokers();
         brokerCount = brokers.size();
         long intervalMs = Math.max(INTERVAL_MIN.toMillis(), run.toMillis() / SAMPLES);
         // The brokers take turns, because a full collection stops each for a moment.
@@ -71,7 +71,7 @@ public final class ResourceWatch implements Workload {
                 number -> sample(brokers.get((int) (number % brokerCount))));
     }
 
-    private void sample(BrokerProcess broker) {
+    private void sample(FixtureBroker broker) {
         int start = broker.starts();
         long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
         Path folder = broker.outputFile().resolveSibling("resources");
@@ -114,7 +114,7 @@ public final class ResourceWatch implements Workload {
     }
 
     /** Causes a full collection. */
-    private static String histogram(BrokerProcess broker, Path file) throws IOException, InterruptedException {
+    private static String histogram(FixtureBroker broker, Path file) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process process = new ProcessBuilder(jcmd, Long.toString(broker.pid()), "GC.class_histogram")
                 .redirectErrorStream(true)

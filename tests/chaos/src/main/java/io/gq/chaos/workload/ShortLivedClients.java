@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gq.client.GqClient;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Topics;
 import io.gq.it.load.KafkaConfig;
 import io.gq.it.load.Pace;
@@ -139,7 +139,7 @@ public final class ShortLivedClients implements Workload {
     }
 
     private RestSession api(long number) {
-        List<BrokerProcess> brokers = cluster.brokers();
+        List<FixtureBroker> brokers = cluster.brokers();
         return new RestSession(cluster, brokers.get((int) (number % brokers.size())));
     }
 

@@ -36,18 +36,18 @@ public final class ClusterFixture implements AutoCloseable {
 
     private final String name;
     private final Path dir;
-    private final List<BrokerProcess> brokers;
+    private final List<FixtureBroker> brokers;
     private final Thread lastResort;
     private final Builder template;
     private final Set<Integer> forgotten = ConcurrentHashMap.newKeySet();
     private volatile ClientLogin login = ClientLogin.NONE;
 
-    private ClusterFixture(Builder template, Path dir, List<BrokerProcess> founding) {
+    private ClusterFixture(Builder template, Path dir, List<FixtureBroker> founding) {
         this.template = template;
         this.name = template.name;
         this.dir = dir;
         this.brokers = new CopyOnWriteArrayList<>(founding);
-        this.lastResort = new Thread(() -> brokers.forEach(BrokerProcess::retire));
+        this.lastResort = new Thread(() -> brokers.forEach(FixtureBroker::retire));
         Runtime.getRuntime().addShutdownHook(lastResort);
     }
 
@@ -135,9 +135,9 @@ public final class ClusterFixture implements AutoCloseable {
                             .mapToObj(n -> n + "@" + host.apply(n) + ":"
                                     + ports.get(n - 1).grpc())
                             .collect(Collectors.joining(",")));
-            List<BrokerProcess> brokers = new ArrayList<>();
+            List<FixtureBroker> brokers = new ArrayList<>();
             for (int node = 1; node <= nodes; node++) {
-                brokers.add(new BrokerProcess(
+                brokers.add(new FixtureBroker(
                         node, host.apply(node), dir.resolve("node-" + node), ports.get(node - 1), settings));
             }
             if (kafka) {
@@ -168,19 +168,19 @@ public final class ClusterFixture implements AutoCloseable {
         return dir;
     }
 
-    public List<BrokerProcess> brokers() {
+    public List<FixtureBroker> brokers() {
         return brokers.stream()
                 .filter(broker -> !forgotten.contains(broker.node()))
                 .toList();
     }
 
     /** Creates a broker with the next node id that joins through the present ones. It is not started. */
-    public BrokerProcess add() {
+    public FixtureBroker add() {
         int node = brokers.size() + 1;
         Map<String, String> settings = new TreeMap<>(template.settings);
         settings.remove("controllers");
         settings.put("join", bootstrap());
-        BrokerProcess added = new BrokerProcess(
+        FixtureBroker added = new FixtureBroker(
                 node, template.host.apply(node), dir.resolve("node-" + node), template.ports.apply(node), settings);
         brokers.add(added);
         return added;
@@ -193,18 +193,18 @@ public final class ClusterFixture implements AutoCloseable {
     }
 
     /** The broker of node n, from 1 on. */
-    public BrokerProcess node(int n) {
+    public FixtureBroker node(int n) {
         return brokers.get(n - 1);
     }
 
     /** Addresses of all brokers, as {@code host:port,host:port}. */
     public String bootstrap() {
-        return brokers().stream().map(BrokerProcess::address).collect(Collectors.joining(","));
+        return brokers().stream().map(FixtureBroker::address).collect(Collectors.joining(","));
     }
 
     /** The value of {@code bootstrap.servers} for a cluster with Kafka listeners. */
     public String kafkaBootstrap() {
-        return brokers().stream().map(BrokerProcess::kafkaAddress).collect(Collectors.joining(","));
+        return brokers().stream().map(FixtureBroker::kafkaAddress).collect(Collectors.joining(","));
     }
 
     /** Creates a client of the SDK, which logs in if the cluster requires it. Any thread may call it. */
@@ -234,26 +234,26 @@ public final class ClusterFixture implements AutoCloseable {
 
     /** Starts what does not run and waits until all are ready. */
     public void startAll() {
-        brokers().stream().filter(broker -> !broker.alive()).forEach(BrokerProcess::start);
+        brokers().stream().filter(broker -> !broker.alive()).forEach(FixtureBroker::start);
         awaitReady();
     }
 
     /** Waits until every broker says it is ready. */
     public void awaitReady() {
-        brokers().forEach(BrokerProcess::awaitReady);
+        brokers().forEach(FixtureBroker::awaitReady);
         await("all brokers ready at once")
                 .atMost(HEALTHY_TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
-                .until(() -> brokers().stream().allMatch(BrokerProcess::ready));
+                .until(() -> brokers().stream().allMatch(FixtureBroker::ready));
     }
 
     /** SIGKILL to all, within a few milliseconds. */
     public void killAll() {
-        List<BrokerProcess> running =
-                brokers.stream().filter(BrokerProcess::alive).toList();
-        running.forEach(BrokerProcess::killNow);
-        running.forEach(BrokerProcess::awaitExit);
+        List<FixtureBroker> running =
+                brokers.stream().filter(FixtureBroker::alive).toList();
+        running.forEach(FixtureBroker::killNow);
+        running.forEach(FixtureBroker::awaitExit);
     }
 
     /** The end of each broker's output. */
@@ -268,12 +268,12 @@ public final class ClusterFixture implements AutoCloseable {
         } catch (IllegalStateException e) {
             // the virtual machine ends already
         }
-        brokers.forEach(BrokerProcess::close);
+        brokers.forEach(FixtureBroker::close);
         if (Boolean.getBoolean(KEEP_DATA)) {
             return;
         }
         brokers.stream()
-                .map(BrokerProcess::dataDir)
+                .map(FixtureBroker::dataDir)
                 .filter(data -> data.startsWith(dir))
                 .forEach(DataFiles::deleteTree);
     }

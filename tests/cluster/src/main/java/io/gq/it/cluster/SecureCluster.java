@@ -77,7 +77,7 @@ public final class SecureCluster implements AutoCloseable {
     }
 
     /** Gives a broker the cluster's security settings, such as one from {@link ClusterFixture#add}. */
-    public void secure(BrokerProcess broker) {
+    public void secure(FixtureBroker broker) {
         broker.set("peer_identities", BROKER);
         broker.set("security.mode", "enforced");
         broker.set("security.admin_password_file", passwordFile(ADMIN).toString());
@@ -88,7 +88,7 @@ public final class SecureCluster implements AutoCloseable {
         broker.connectWith(showing(BROKER));
     }
 
-    public void useTls(BrokerProcess broker, String listener) {
+    public void useTls(FixtureBroker broker, String listener) {
         String prefix = "listeners." + listener + ".";
         broker.set(prefix + "protocol", "tls");
         broker.set(prefix + "tls.cert_file", certificates.certFile(BROKER).toString());
@@ -132,7 +132,7 @@ public final class SecureCluster implements AutoCloseable {
     /** Waits until every running broker has applied the changes made so far. */
     public void awaitPropagation() {
         List<GqClient> clients = cluster.brokers().stream()
-                .filter(BrokerProcess::alive)
+                .filter(FixtureBroker::alive)
                 .map(broker -> anonymous()
                         .bootstrap(broker.address())
                         .credentials(Credentials.password(ADMIN, password(ADMIN)))

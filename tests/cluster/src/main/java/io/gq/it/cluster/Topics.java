@@ -109,7 +109,7 @@ public final class Topics {
     }
 
     /** The broker that leads, as soon as one does and runs. */
-    public BrokerProcess leader(String name, int partition) {
+    public FixtureBroker leader(String name, int partition) {
         return await("leader of " + name + "-" + partition)
                 .atMost(SETTLE_TIMEOUT)
                 .pollDelay(Duration.ZERO)
@@ -124,7 +124,7 @@ public final class Topics {
     }
 
     /** Waits until the preferred leader leads. Unlike any other leader, it is not replaced by leader balancing during a test. */
-    public BrokerProcess preferredLeader(String name, int partition) {
+    public FixtureBroker preferredLeader(String name, int partition) {
         int preferred = partition(name, partition).getReplicas(0);
         return await("preferred leader of " + name + "-" + partition)
                 .atMost(SETTLE_TIMEOUT)
@@ -133,8 +133,8 @@ public final class Topics {
     }
 
     /** The running replicas that do not lead. */
-    public List<BrokerProcess> followers(String name, int partition) {
-        BrokerProcess leader = leader(name, partition);
+    public List<FixtureBroker> followers(String name, int partition) {
+        FixtureBroker leader = leader(name, partition);
         return partition(name, partition).getReplicasList().stream()
                 .map(cluster::node)
                 .filter(broker -> broker != leader && broker.alive())
@@ -243,9 +243,9 @@ public final class Topics {
 
     private RawClient any() {
         return cluster.brokers().stream()
-                .filter(BrokerProcess::alive)
+                .filter(FixtureBroker::alive)
                 .findFirst()
-                .map(BrokerProcess::connect)
+                .map(FixtureBroker::connect)
                 .orElseThrow(() -> new IllegalStateException("no broker runs"));
     }
 }

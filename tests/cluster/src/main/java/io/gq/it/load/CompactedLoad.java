@@ -7,8 +7,8 @@ import io.gq.client.GqException;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.TopicPartition;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.testing.history.Append;
@@ -109,7 +109,7 @@ public final class CompactedLoad implements AutoCloseable {
     private void scanInTurn() {
         try {
             for (int turn = 0; running; turn++) {
-                List<BrokerProcess> brokers = List.copyOf(cluster.brokers());
+                List<FixtureBroker> brokers = List.copyOf(cluster.brokers());
                 scan(brokers.get(turn % brokers.size())).ifPresent(scans::add);
                 LockSupport.parkNanos(SCAN_EVERY_NS);
             }
@@ -118,7 +118,7 @@ public final class CompactedLoad implements AutoCloseable {
         }
     }
 
-    private static Optional<Scan> scan(BrokerProcess broker) {
+    private static Optional<Scan> scan(FixtureBroker broker) {
         try (RawClient client = broker.connect()) {
             return ReplicaScan.of(client, "replica-" + broker.node(), PARTITION);
         }
@@ -137,7 +137,7 @@ public final class CompactedLoad implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         Predicate<Scan> complete =
                 scan -> scan.endOffset() >= end && (isCompacted(scan) || System.nanoTime() - deadline > 0);
-        for (BrokerProcess broker : cluster.brokers()) {
+        for (FixtureBroker broker : cluster.brokers()) {
             Optional<Scan> last = await("a scan of replica " + broker.node())
                     .atMost(timeout.multipliedBy(2))
                     .pollDelay(Duration.ZERO)

@@ -3,8 +3,8 @@ package io.gq.it.load;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.core.TopicPartition;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ReadLevel;
@@ -55,7 +55,7 @@ public final class FinalRead {
                         LogDump.FINAL, topics.leader(topic, partition), partition, ReadLevel.READ_LEVEL_LINEARIZABLE));
     }
 
-    private void dump(String source, BrokerProcess broker, int partition, ReadLevel level) {
+    private void dump(String source, FixtureBroker broker, int partition, ReadLevel level) {
         try (RawClient client = broker.connect()) {
             RawClient.Dump dump = client.dump(topic, partition, level);
             recorder.dump(new LogDump(

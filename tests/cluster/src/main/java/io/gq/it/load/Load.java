@@ -11,8 +11,8 @@ import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.RecordMetadata;
 import io.gq.core.TopicPartition;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ListedOffset;
@@ -182,13 +182,13 @@ public final class Load implements AutoCloseable {
 
     /** Asks one broker after the other, whatever its role: every one must answer for the whole cluster, or not at all. */
     private void askForEnds() {
-        Map<BrokerProcess, RawClient> asked = new HashMap<>();
+        Map<FixtureBroker, RawClient> asked = new HashMap<>();
         long next = System.nanoTime();
         for (int i = 0; !stopping; i++) {
-            List<BrokerProcess> brokers = cluster.brokers();
-            BrokerProcess broker = brokers.get(i % brokers.size());
+            List<FixtureBroker> brokers = cluster.brokers();
+            FixtureBroker broker = brokers.get(i % brokers.size());
             TopicPartition partition = new TopicPartition(topic, i % partitions);
-            RawClient client = asked.computeIfAbsent(broker, BrokerProcess::connect);
+            RawClient client = asked.computeIfAbsent(broker, FixtureBroker::connect);
             try {
                 long before = recorder.now();
                 ListedOffset answer = client.latest(topic, partition.partition(), ReadLevel.READ_LEVEL_LINEARIZABLE);

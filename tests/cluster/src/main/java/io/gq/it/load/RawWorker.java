@@ -4,7 +4,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
-import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.LeaseRequest;
@@ -64,7 +64,7 @@ final class RawWorker {
 
     /** One visit to each broker. */
     private void rounds(int recordsMax, Duration sleep, double settles) {
-        for (BrokerProcess broker : work.cluster().brokers()) {
+        for (FixtureBroker broker : work.cluster().brokers()) {
             try (RawClient client = broker.connect()) {
                 for (int i = 0; i < 5 && !work.stopping().getAsBoolean(); i++) {
                     List<Taken> taken =

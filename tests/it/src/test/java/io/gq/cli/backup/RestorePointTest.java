@@ -17,8 +17,8 @@ import io.gq.client.queue.QueueRecord;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -146,8 +146,8 @@ class RestorePointTest {
     @Test
     void shouldDiscardACaptureAfterALeaderChange() {
         topics.create("input", 1, 3);
-        BrokerProcess former = topics.preferredLeader("input", 0);
-        BrokerProcess successor = topics.followers("input", 0).get(0);
+        FixtureBroker former = topics.preferredLeader("input", 0);
+        FixtureBroker successor = topics.followers("input", 0).get(0);
         try (RawClient raw = new RawClient(former.address())) {
             BackupsGrpc.BackupsBlockingStub backups = BackupsGrpc.newBlockingStub(raw.channel());
             BackupSessionId session = begin(backups);

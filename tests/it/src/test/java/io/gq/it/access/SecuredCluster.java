@@ -19,8 +19,8 @@ import io.gq.core.security.Operation;
 import io.gq.core.security.PatternType;
 import io.gq.core.security.Permission;
 import io.gq.core.security.ResourceType;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.proto.v1.AclBinding;
 import io.gq.proto.v1.AclList;
 import io.gq.proto.v1.BrokerGrpc;
@@ -227,7 +227,7 @@ final class SecuredCluster implements AutoCloseable {
         return topicId.duplicate();
     }
 
-    BrokerProcess broker(int node) {
+    FixtureBroker broker(int node) {
         return cluster.node(node);
     }
 

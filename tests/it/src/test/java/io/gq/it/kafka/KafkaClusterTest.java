@@ -10,8 +10,8 @@ import static org.awaitility.Awaitility.await;
 import io.gq.client.GqClient;
 import io.gq.client.group.GroupSummary;
 import io.gq.core.CoordinatorTopic;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawKafkaClient;
 import io.gq.it.cluster.Topics;
 import java.io.UncheckedIOException;
@@ -231,7 +231,7 @@ class KafkaClusterTest {
 
     @Test
     void shouldCreateNoTopicByDefaultAndCountRequests() {
-        BrokerProcess broker = cluster.node(1);
+        FixtureBroker broker = cluster.node(1);
         try (RawKafkaClient client = new RawKafkaClient(broker.kafkaAddress())) {
             var request = new MetadataRequestData()
                     .setTopics(List.of(new MetadataRequestTopic().setName("absent")))
@@ -263,7 +263,7 @@ class KafkaClusterTest {
                 var consumer = TextClients.consumer(cluster.kafkaBootstrap(), "orders", Map.of())) {
             get(producer.send(TextClients.record("orders", "first")));
             assertThat(TextClients.readTo(consumer, 1)).hasSize(1);
-            BrokerProcess leader = topics.leader("orders", 0);
+            FixtureBroker leader = topics.leader("orders", 0);
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             for (String value : values) {
                 sent.add(producer.send(TextClients.record("orders", value)));
@@ -277,13 +277,13 @@ class KafkaClusterTest {
                     .isEqualTo(values);
         }
 
-        BrokerProcess successor = topics.leader("orders", 0);
+        FixtureBroker successor = topics.leader("orders", 0);
         RecordRequests orders = new RecordRequests("orders", Uuid.ZERO_UUID);
         try (RawKafkaClient client = new RawKafkaClient(successor.kafkaAddress())) {
             assertThat(orders.listOffset(client, 7, -1).offset()).isEqualTo(1L + values.size());
             cluster.brokers().stream()
                     .filter(broker -> broker.alive() && !broker.equals(successor))
-                    .forEach(BrokerProcess::kill);
+                    .forEach(FixtureBroker::kill);
             assertThat(orders.listOffset(client, 7, -1).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
             assertThat(client.call(new ListGroupsRequestData(), 5, ListGroupsResponseData.class)
                             .errorCode())
@@ -296,7 +296,7 @@ class KafkaClusterTest {
     @Order(Integer.MAX_VALUE)
     void shouldServeNoClientAfterARestartUntilItsMetadataIsCurrent() {
         cluster.killAll();
-        BrokerProcess alone = cluster.node(1);
+        FixtureBroker alone = cluster.node(1);
         alone.start();
         try (RawKafkaClient client = await().atMost(PATIENCE)
                 .ignoreException(UncheckedIOException.class)

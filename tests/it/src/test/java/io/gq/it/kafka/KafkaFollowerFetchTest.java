@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawKafkaClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,8 +63,8 @@ class KafkaFollowerFetchTest {
     private static final int LAST = Order.DEFAULT + 1;
 
     private static ClusterFixture cluster;
-    private static BrokerProcess leader;
-    private static BrokerProcess follower;
+    private static FixtureBroker leader;
+    private static FixtureBroker follower;
     private static Admin admin;
 
     @BeforeAll
@@ -120,7 +120,7 @@ class KafkaFollowerFetchTest {
         for (String rack : List.of("", "a", "b", "elsewhere", "x".repeat(30_000))) {
             eventually(() -> {
                 assertServes(leader, topic.fetch(0).setRackId(rack));
-                for (BrokerProcess other : List.of(cluster.node(2), follower)) {
+                for (FixtureBroker other : List.of(cluster.node(2), follower)) {
                     PartitionData rejected = fetch(other, topic.fetch(0).setRackId(rack));
                     assertThat(error(rejected)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
                     assertThat(rejected.currentLeader().leaderId()).isEqualTo(1);
@@ -385,14 +385,14 @@ class KafkaFollowerFetchTest {
                 .all());
     }
 
-    private static void assertServes(BrokerProcess broker, FetchRequestData request) {
+    private static void assertServes(FixtureBroker broker, FetchRequestData request) {
         PartitionData served = fetch(broker, request);
         assertThat(error(served)).isEqualTo(Errors.NONE);
         assertThat(served.preferredReadReplica()).isEqualTo(-1);
         assertThat(offsets(served)).containsExactly(0L);
     }
 
-    private static void assertCounted(BrokerProcess broker, FetchRequestData request, String match) {
+    private static void assertCounted(FixtureBroker broker, FetchRequestData request, String match) {
         String sample = "gq_kafka_fetch_bytes_total{client_rack=\"" + match + "\"";
         eventually(() -> {
             double before = broker.metric(sample).orElseThrow();
@@ -414,13 +414,13 @@ class KafkaFollowerFetchTest {
         return request.setMinBytes(1).setMaxWaitMs(LONG_POLL_MS);
     }
 
-    private static FetchResponseData call(BrokerProcess broker, FetchRequestData request) {
+    private static FetchResponseData call(FixtureBroker broker, FetchRequestData request) {
         try (RawKafkaClient client = new RawKafkaClient(broker.kafkaAddress())) {
             return client.call(request, VERSION, FetchResponseData.class);
         }
     }
 
-    private static PartitionData fetch(BrokerProcess broker, FetchRequestData request) {
+    private static PartitionData fetch(FixtureBroker broker, FetchRequestData request) {
         return only(call(broker, request));
     }
 

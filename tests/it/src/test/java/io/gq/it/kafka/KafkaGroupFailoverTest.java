@@ -3,8 +3,8 @@ package io.gq.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.CoordinatorTopic;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Topics;
 import io.gq.it.kafka.GroupClients.Member;
 import io.gq.it.kafka.GroupClients.Protocol;
@@ -44,7 +44,7 @@ class KafkaGroupFailoverTest {
 
     @BeforeEach
     void restartKilledBroker() {
-        cluster.brokers().stream().filter(broker -> !broker.alive()).forEach(BrokerProcess::start);
+        cluster.brokers().stream().filter(broker -> !broker.alive()).forEach(FixtureBroker::start);
         cluster.awaitReady();
     }
 
@@ -121,7 +121,7 @@ class KafkaGroupFailoverTest {
         return new GroupClients(cluster.kafkaBootstrap(), topic, PARTITIONS);
     }
 
-    private static BrokerProcess coordinator(GroupClients clients) {
+    private static FixtureBroker coordinator(GroupClients clients) {
         Topics topics = new Topics(cluster);
         int shards = topics.info(CoordinatorTopic.NAME).getPartitionsCount();
         return topics.leader(CoordinatorTopic.NAME, CoordinatorTopic.shardOf(clients.group, shards));

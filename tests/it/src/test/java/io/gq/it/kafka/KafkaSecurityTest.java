@@ -18,8 +18,8 @@ import io.gq.core.security.Resource;
 import io.gq.core.security.Tenant;
 import io.gq.core.security.Token;
 import io.gq.core.security.UserChange;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawKafkaClient;
 import io.gq.it.cluster.SecureCluster;
 import io.gq.testing.Ports;
@@ -87,7 +87,7 @@ class KafkaSecurityTest {
     static void start() throws Exception {
         secure = SecureCluster.build(
                 ClusterFixture.named("kafka-security").nodes(1).kafka().set("groups.shards", "1"));
-        BrokerProcess broker = secure.cluster().node(1);
+        FixtureBroker broker = secure.cluster().node(1);
         broker.set("listeners.secure.api", "kafka");
         broker.set("listeners.secure.bind", TLS);
         broker.set("listeners.secure.tls.client_auth", "optional");

@@ -12,8 +12,8 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ProduceResponse;
@@ -43,7 +43,7 @@ class AcceptedBatchFuzzTest {
     private static final String LAST = "last";
 
     private static ClusterFixture cluster;
-    private static BrokerProcess broker;
+    private static FixtureBroker broker;
     private static Topics topics;
     private static Api api;
 

@@ -17,9 +17,9 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.TopicPartition;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.nio.file.Path;
@@ -220,7 +220,7 @@ class RestOperatorTest {
         topics.create("sole", 1, 1);
         topics.append("sole", 0, Topics.bytes("the only copy"));
         topics.writeSegments("sole");
-        BrokerProcess holder = topics.leader("sole", 0);
+        FixtureBroker holder = topics.leader("sole", 0);
         Path segment =
                 DataFiles.segments(holder.dataDir(), topics.groupId("sole", 0)).get(0);
         DataFiles.flip(segment, DataFiles.indexOf(DataFiles.read(segment), Topics.bytes("only copy"), 0));

@@ -8,8 +8,8 @@ import io.gq.client.GqClient;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.TransactionalProducer;
 import io.gq.core.ErrorCode;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ class RestTransactionsTest {
         new Topics(cluster).create("billed", 1, 3);
         try (GqClient client = GqClient.connect(cluster.bootstrap());
                 TransactionalProducer producer = client.producer().buildTransactional("biller")) {
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 Api api = new Api(broker);
                 List<String> aborts = new ArrayList<>();
                 for (int transaction = 0; transaction < 2; transaction++) {
@@ -90,7 +90,7 @@ class RestTransactionsTest {
         new Topics(cluster).create("paid", 1, 3);
         try (GqClient client = GqClient.connect(cluster.bootstrap());
                 TransactionalProducer producer = client.producer().buildTransactional("shop/1")) {
-            for (BrokerProcess broker : cluster.brokers()) {
+            for (FixtureBroker broker : cluster.brokers()) {
                 Api api = new Api(broker);
                 producer.begin();
                 producer.send(ProducerRecord.ofText("paid", "order")).join();

@@ -13,8 +13,8 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.controller.image.Wire;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.TopicInfo;
@@ -74,7 +74,7 @@ final class TieredCluster implements AutoCloseable {
         Files.createDirectories(store);
         ClusterFixture brokers = small(builder).build();
         try {
-            for (BrokerProcess broker : brokers.brokers()) {
+            for (FixtureBroker broker : brokers.brokers()) {
                 broker.set(
                         "tiering.location",
                         Files.createSymbolicLink(mount(store, broker), store).toString());
@@ -87,7 +87,7 @@ final class TieredCluster implements AutoCloseable {
         }
     }
 
-    static Path mount(Path store, BrokerProcess broker) {
+    static Path mount(Path store, FixtureBroker broker) {
         return store.resolveSibling("mount-" + broker.node());
     }
 
@@ -115,7 +115,7 @@ final class TieredCluster implements AutoCloseable {
     /** Waits until no replica has more than a segment or two on its disk. */
     void awaitEvicted(String topic) {
         String group = topics.groupId(topic, 0);
-        for (BrokerProcess broker : brokers.brokers()) {
+        for (FixtureBroker broker : brokers.brokers()) {
             try (RawClient raw = broker.connect()) {
                 await().atMost(PATIENCE)
                         .untilAsserted(() ->

@@ -13,8 +13,8 @@ import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.QueueRecord;
 import io.gq.core.TopicPartition;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.RawKafkaClient;
 import io.gq.it.load.ReplicaScan;
@@ -91,7 +91,7 @@ class TieredStorageTest {
                             .offset())
                     .isEqualTo(1_234);
         }
-        for (BrokerProcess broker : cluster.brokers.brokers()) {
+        for (FixtureBroker broker : cluster.brokers.brokers()) {
             int offset = 500 * broker.node();
             assertThat(broker.get("/api/v1/topics/history/partitions/0/records/" + offset)
                             .orElseThrow()
@@ -162,7 +162,7 @@ class TieredStorageTest {
     @Test
     void shouldRebuildAReplicaFromTheLocalTailAlone() {
         evicted("rebuilt", 2_000);
-        BrokerProcess wiped = cluster.topics.followers("rebuilt", 0).get(0);
+        FixtureBroker wiped = cluster.topics.followers("rebuilt", 0).get(0);
         wiped.terminate();
         wiped.wipe();
         cluster.brokers.startAll();
@@ -243,7 +243,7 @@ class TieredStorageTest {
     @Test
     void shouldRenewTheMarkerAndEvictWhileOnlyTheControllersLeaderLacksTheStore() throws IOException {
         int controller = cluster.client.admin().describeCluster().controller();
-        BrokerProcess unmounted = cluster.brokers.node(controller);
+        FixtureBroker unmounted = cluster.brokers.node(controller);
         cluster.topics.create("forwarded", 1, 3, EAGER);
         String other = String.valueOf(controller % 3 + 1);
         Path mount = TieredCluster.mount(cluster.store, unmounted);

@@ -11,8 +11,8 @@ import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
-import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ReplicaStatus;
@@ -88,7 +88,7 @@ class TieringBenchmark {
                 .set("storage.preallocate_bytes", "4MB")
                 .set("storage.cleanup_interval", "5s")
                 .build();
-        for (BrokerProcess broker : cluster.brokers()) {
+        for (FixtureBroker broker : cluster.brokers()) {
             PRODUCTION_JVM.forEach(broker::jvmOption);
         }
         cluster.startAll();

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * One broker in a process of its own, with its own directory: {@code data/} and the output of every run in {@code out.log}. Used by
  * one thread.
  */
-public final class BrokerProcess implements AutoCloseable {
+public final class FixtureBroker implements AutoCloseable {
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(45);
@@ -56,7 +56,7 @@ public final class BrokerProcess implements AutoCloseable {
     private volatile @Nullable Process process;
 
     /** @param host a loopback name or address, IPv6 in brackets */
-    BrokerProcess(int node, String host, Path home, BrokerPorts ports, Map<String, String> settings) {
+    FixtureBroker(int node, String host, Path home, BrokerPorts ports, Map<String, String> settings) {
         this.node = node;
         this.host = host;
         this.home = home;
