@@ -12,7 +12,6 @@
   <description>Faults on clusters of real processes, and the judgement of what clients were told meanwhile</description>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-tests-cluster</artifactId></dependency>
-    <dependency><groupId>io.gq</groupId><artifactId>gq-broker</artifactId><scope>runtime</scope></dependency>
     <!-- the parent has these for tests only; the clusters need them -->
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>compile</scope></dependency>

@@ -9,8 +9,9 @@
   </parent>
   <artifactId>gq-tests-cluster</artifactId>
   <name>gq-tests-cluster</name>
-  <description>Clusters of broker processes, and load on them whose history is recorded: what tests/it and tests/chaos share</description>
+  <description>Clusters of brokers, and load on them whose history is recorded: what tests/it and tests/chaos share</description>
   <dependencies>
+    <dependency><groupId>io.gq</groupId><artifactId>gq-broker</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-cli</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId></dependency>

@@ -1,33 +1,50 @@
 package io.gq.testing;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Free loopback ports below the range from which the system draws ports of outgoing connections. Each is given once
- * by one process. Safe for use by many threads.
+ * Free loopback ports, below the range from which the system draws those of outgoing connections. A port is returned only once, and to only one of
+ * the processes that run at the same time, so it stays free while a broker restarts. Thread-safe.
  */
 public final class Ports {
 
     private static final int FIRST = 12_000;
     private static final int LAST = 32_000;
 
-    /** Processes that run at the same time begin far from each other. */
-    private static int next = FIRST + (int) (ProcessHandle.current().pid() * 997 % (LAST - FIRST));
+    private static final int BLOCK = 100;
+
+    /** A process owns a block of TCP ports while it holds the UDP port at the block's start. The system releases that even after a crash. */
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
+
+    private static int next = FIRST;
 
     private Ports() {}
 
-    /** @throws IllegalStateException where all are taken */
+    /** @throws IllegalStateException if all are taken */
     public static synchronized int free() {
-        for (int tries = FIRST; tries < LAST; tries++) {
-            next = next + 1 < LAST ? next + 1 : FIRST;
-            if (bindable(next)) {
-                return next;
+        while (next < LAST) {
+            if (next % BLOCK == 0 && !claim(next)) {
+                next += BLOCK;
+            } else if (bindable(next++)) {
+                return next - 1;
             }
         }
         throw new IllegalStateException("no free port in [" + FIRST + ", " + LAST + ")");
+    }
+
+    private static boolean claim(int block) {
+        try {
+            return CLAIMS.add(new DatagramSocket(block, InetAddress.getLoopbackAddress()));
+        } catch (SocketException e) {
+            return false;
+        }
     }
 
     private static boolean bindable(int port) {

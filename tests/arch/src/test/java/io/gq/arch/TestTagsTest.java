@@ -46,8 +46,8 @@ class TestTagsTest {
     }
 
     @Test
-    void shouldRunTheSmokeTestsOnOneCluster() {
-        assertTagged("@Tag(\"smoke\")", "@SharedCluster(SharedCluster.FAULTY)");
+    void shouldRunTheSmokeTestsOnSharedClusters() {
+        assertTagged("@Tag(\"smoke\")", "@SharedCluster");
     }
 
     /** Together, the parts that CI chooses from must be every class with a long test. */

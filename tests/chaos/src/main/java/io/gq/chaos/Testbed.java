@@ -6,6 +6,7 @@ import io.gq.it.cluster.BrokerPorts;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SecureCluster;
 import io.gq.it.load.Pace;
 import java.nio.file.Path;
@@ -135,9 +136,12 @@ final class Testbed implements AutoCloseable {
 
         private ClusterFixture cluster(int portOffset) {
             NamespaceNetwork own = network;
-            ClusterFixture.Builder builder =
-                    ClusterFixture.named("chaos").dir(dir.resolve("cluster")).nodes(plan.brokers());
-            builder.set("storage.disk_check_interval", "100ms")
+            ClusterFixture.Builder builder = ClusterFixture.named("chaos")
+                    .profile(Profile.SHIPPED)
+                    .dir(dir.resolve("cluster"))
+                    .nodes(plan.brokers());
+            builder.set("balance.delay", "2s")
+                    .set("storage.disk_check_interval", "100ms")
                     .set("storage.cleanup_interval", "1s")
                     .set("groups.shards", "4"); // each is one group more to be opened at every start
             if (own == null) {

@@ -12,6 +12,7 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.RecordMetadata;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -25,14 +26,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What clients are told of their writes while most replicas stand still, and afterwards. */
 @Tag("cluster")
-@Order(21)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.SHIPPED)
 class AcknowledgementTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

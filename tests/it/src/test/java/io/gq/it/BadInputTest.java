@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,8 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every kind of bad input is refused with its code, in words that carry name, value and expectation, and harms nothing. */
 @Tag("cluster")
-@Order(10)
-@SharedCluster(SharedCluster.CALM)
+@SharedCluster
 class BadInputTest {
 
     private static final String TOPIC = "bad-input";

@@ -8,7 +8,6 @@ import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SharedCluster;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,9 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Batches of jobs, through the command line. */
 @Tag("cluster")
-@Order(25)
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class BatchCommandsTest {
 
     private static final String COUNTS = "echo $GQ_BATCH_NAME $GQ_BATCH_COMPLETED $GQ_BATCH_DEAD $GQ_BATCH_CANCELLED";

@@ -8,6 +8,7 @@ import io.gq.core.CoordinatorTopic;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.Topics;
 import java.time.Duration;
 import java.util.Map;
@@ -22,6 +23,7 @@ class CoordinatorReplicasTest {
     @Test
     void shouldReplicateGroupsToABrokerThatWasDownAtFirstUse() {
         try (ClusterFixture cluster = ClusterFixture.named("coordinator-replicas")
+                        .profile(Profile.SHIPPED)
                         .set("groups.shards", "3")
                         .start();
                 GqClient client = GqClient.connect(cluster.bootstrap())) {

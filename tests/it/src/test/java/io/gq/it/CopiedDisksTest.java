@@ -13,6 +13,7 @@ import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.LeaseRequest;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +38,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * and offsets repeat. The clients and the backup of the discarded history live on.
  */
 @Tag("node")
-@Order(1)
 @Timeout(120)
 class CopiedDisksTest {
 
@@ -55,7 +54,10 @@ class CopiedDisksTest {
 
     @BeforeAll
     static void returnToACopy() {
-        cluster = ClusterFixture.named("copied-disks").nodes(1).start();
+        cluster = ClusterFixture.named("copied-disks")
+                .profile(Profile.PROCESSES)
+                .nodes(1)
+                .start();
         Topics topics = new Topics(cluster);
         List.of("events", "plain", "transactional", "tasks").forEach(topic -> topics.create(topic, 1, 1));
         topics.create("compacted", 1, 1, Map.of("cleanup_policy", "compact", "max_compaction_lag_ms", "1"));

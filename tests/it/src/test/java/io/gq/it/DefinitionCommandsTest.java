@@ -23,14 +23,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code gq-admin export} and {@code apply}, starting from the example of the manual. */
 @Tag("node")
-@Order(1)
 class DefinitionCommandsTest {
 
     private static final String NOTHING = "{topics: [], queues: [], routes: [], schedules: [], acls: []}";

@@ -23,6 +23,7 @@ import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.nio.file.Files;
@@ -37,14 +38,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records that readers get later, on a cluster whose brokers die. */
 @Tag("cluster")
-@Order(25)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.PROCESSES)
 class DelaysTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

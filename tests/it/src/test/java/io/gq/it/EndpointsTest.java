@@ -20,14 +20,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a broker shows of itself, and that the words about it are true. */
 @Tag("cluster")
-@Order(10)
-@SharedCluster(SharedCluster.CALM)
+@SharedCluster
 class EndpointsTest {
 
     private static final Path README = Path.of("..", "..", "README.md");

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.load.Load;
@@ -14,14 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the liveness mesh does to a cluster under load: it finds new leaders, and nothing is lost by it. No time is measured. */
 @Tag("cluster")
-@Order(21)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.SHIPPED)
 class FailoverTest {
 
     private static final Pattern ELECTIONS = Pattern.compile("gq_mesh_elections_total\\{[^}]*} ([0-9.E]+)");

@@ -21,15 +21,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Consumer groups as people use them: with commands, each in a process of its own. */
 @Tag("cluster")
-@Order(24)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class GroupCommandsTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -22,6 +22,7 @@ import io.gq.core.service.ReadLevel;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
@@ -35,13 +36,11 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
-@Order(26)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.PROCESSES)
 class HalfMessagesTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,9 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Job input and the operator's commands, through the command-line tools. */
 @Tag("cluster")
-@Order(25)
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class JobCommandsTest {
 
     @TempDir

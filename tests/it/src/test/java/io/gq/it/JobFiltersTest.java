@@ -11,15 +11,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Listing, cancelling and releasing the jobs that match a filter. */
 @Tag("cluster")
-@Order(10)
-@SharedCluster(SharedCluster.CALM)
+@SharedCluster
 class JobFiltersTest {
 
     @TempDir

@@ -13,6 +13,7 @@ import io.gq.client.queue.NewQueue;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,7 +42,8 @@ class JobScaleTest {
     private static final int PARTITIONS = 6;
     private static final Duration WAIT = Duration.ofMinutes(20);
 
-    private final ClusterFixture cluster = ClusterFixture.named("job-scale").build();
+    private final ClusterFixture cluster =
+            ClusterFixture.named("job-scale").profile(Profile.SHIPPED).build();
 
     @TempDir
     Path dir;

@@ -29,7 +29,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,9 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Workers whose handlers are slow, hang or crash. */
 @Tag("cluster")
-@Order(25)
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class JobWorkersTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);

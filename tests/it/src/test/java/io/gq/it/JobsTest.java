@@ -17,6 +17,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
@@ -34,15 +35,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Jobs on a running cluster, by the SDK and by {@code gq jobs}. */
 @Tag("cluster")
-@Order(25)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.PROCESSES)
 class JobsTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);

@@ -7,6 +7,7 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.it.load.Load;
@@ -16,14 +17,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SIGKILL of broker processes under load. A final full read of all replicas is held against everything producers were told. */
 @Tag("cluster")
-@Order(20)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.SHIPPED)
 class KillTest {
 
     @Test

@@ -12,6 +12,7 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,9 @@ class LoadingBenchmark {
 
     @Test
     void compareWithProducing() {
-        try (ClusterFixture cluster = ClusterFixture.named("loading-benchmark").start();
+        try (ClusterFixture cluster = ClusterFixture.named("loading-benchmark")
+                        .profile(Profile.SHIPPED)
+                        .start();
                 GqClient client = GqClient.connect(cluster.bootstrap())) {
             for (int round = 1; round <= ROUNDS; round++) {
                 double produced = MEGABYTES / produce(client, "produced-" + round);

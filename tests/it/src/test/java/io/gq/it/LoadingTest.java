@@ -20,6 +20,7 @@ import io.gq.core.service.ReadLevel;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.QueueRecord;
@@ -32,13 +33,11 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
-@Order(27)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.PROCESSES)
 class LoadingTest {
 
     /** More than one request spans. */

@@ -10,6 +10,7 @@ import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.AdminGrpc;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Settings, metrics and the doctor on a real cluster, which the last test takes apart. */
 @Tag("cluster")
-@Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MaintenanceTest {
 
@@ -42,8 +42,8 @@ class MaintenanceTest {
     @BeforeAll
     static void start() {
         cluster = ClusterFixture.named("maintenance")
+                .profile(Profile.PROCESSES)
                 .set("scrub.bytes_per_second", "0")
-                .set("balance.enabled", "false")
                 .start();
         topics = new Topics(cluster);
         topics.create("logs", 1, 3);

@@ -9,6 +9,7 @@ import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,14 +20,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Throttled moves that are cancelled, or lose their topic or one of their brokers, in the middle of the copy. */
 @Tag("cluster")
 @Tag("long")
-@Order(1)
 class MoveFaultsTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -40,6 +39,7 @@ class MoveFaultsTest {
     @BeforeAll
     static void start() {
         cluster = ClusterFixture.named("move-faults")
+                .profile(Profile.SHIPPED)
                 .nodes(4)
                 .set("moves.bytes_per_second", "2MB")
                 .start();

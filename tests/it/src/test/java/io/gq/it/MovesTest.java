@@ -17,14 +17,12 @@ import io.gq.it.load.Pace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replica moves through the CLI and the SDK. */
 @Tag("cluster")
-@Order(10)
-@SharedCluster(SharedCluster.CALM)
+@SharedCluster
 class MovesTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

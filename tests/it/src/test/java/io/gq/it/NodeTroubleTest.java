@@ -12,6 +12,7 @@ import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ProduceResponse;
@@ -29,18 +30,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Trouble of one node: what it is pointed at, its ports, its disk. Mostly clusters of one, so that nobody else can mend it. */
 @Tag("node")
-@Order(1)
 class NodeTroubleTest {
 
     /** Whole again before each test that asks for it. */
-    private static final ClusterFixture LONE =
-            ClusterFixture.named("lone").nodes(1).set("topics.replicas", "1").build();
+    private static final ClusterFixture LONE = ClusterFixture.named("lone")
+            .profile(Profile.SHIPPED)
+            .nodes(1)
+            .set("topics.replicas", "1")
+            .build();
 
     private final List<ClusterFixture> clusters = new ArrayList<>();
 
@@ -77,8 +79,10 @@ class NodeTroubleTest {
 
         // of another node
         first.node(1).terminate();
-        ClusterFixture two =
-                keep(ClusterFixture.named("data-dir-other-node").nodes(2).build());
+        ClusterFixture two = keep(ClusterFixture.named("data-dir-other-node")
+                .profile(Profile.SHIPPED)
+                .nodes(2)
+                .build());
         two.node(2).set("data_dir", first.node(1).dataDir().toString());
         assertRefusesToStart(two.node(2), ErrorCode.DATA_DIR_MISMATCH, "2");
     }
@@ -86,14 +90,18 @@ class NodeTroubleTest {
     @Test
     void shouldRefuseToJoinWhenDataDirectoryIsOfAnotherCluster() {
         ClusterFixture one = lone();
-        ClusterFixture other =
-                keep(ClusterFixture.named("cluster-other").nodes(2).build());
+        ClusterFixture other = keep(ClusterFixture.named("cluster-other")
+                .profile(Profile.SHIPPED)
+                .nodes(2)
+                .build());
         other.node(1).start();
         other.node(1).awaitReady();
 
         // node 2 brings a disk that belongs to the first cluster: it was node 2 there
-        ClusterFixture donor =
-                keep(ClusterFixture.named("cluster-donor").nodes(2).build());
+        ClusterFixture donor = keep(ClusterFixture.named("cluster-donor")
+                .profile(Profile.SHIPPED)
+                .nodes(2)
+                .build());
         donor.node(2).set("controllers", "1@" + one.node(1).address());
         donor.node(2).start();
         donor.node(2).awaitReady();
@@ -178,7 +186,9 @@ class NodeTroubleTest {
 
     @Test
     void shouldLeadWhereThereIsRoomWhileADiskIsFull() throws Exception {
-        ClusterFixture cluster = keep(ClusterFixture.named("full-disk-of-three").build());
+        ClusterFixture cluster = keep(ClusterFixture.named("full-disk-of-three")
+                .profile(Profile.SHIPPED)
+                .build());
         Path disk = Files.createDirectories(cluster.dir().resolve("disk"));
         assumeThat(run("mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", disk.toString()))
                 .as("a small disk can be mounted")
@@ -289,8 +299,11 @@ class NodeTroubleTest {
     }
 
     private ClusterFixture single(String name) {
-        return keep(
-                ClusterFixture.named(name).nodes(1).set("topics.replicas", "1").build());
+        return keep(ClusterFixture.named(name)
+                .profile(Profile.SHIPPED)
+                .nodes(1)
+                .set("topics.replicas", "1")
+                .build());
     }
 
     private ClusterFixture keep(ClusterFixture cluster) {

@@ -21,15 +21,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for deleting records, listing connections, reading the audit log and trying rules. */
 @Tag("cluster")
-@Order(26)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class OperatorCommandsTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

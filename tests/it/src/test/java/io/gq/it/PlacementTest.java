@@ -21,14 +21,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where replicas and leaders go. */
 @Tag("cluster")
-@Order(10)
-@SharedCluster(SharedCluster.CALM)
+@SharedCluster
 class PlacementTest {
 
     private static final int HEAVY_BATCHES = 20;

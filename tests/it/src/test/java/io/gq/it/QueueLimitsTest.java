@@ -16,14 +16,12 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A queue's limits hold across six partitions on three brokers. */
 @Tag("cluster")
-@Order(25)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class QueueLimitsTest {
 
     private final AtomicInteger started = new AtomicInteger();

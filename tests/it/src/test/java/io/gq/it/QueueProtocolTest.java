@@ -54,14 +54,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the Queues service guarantees to a plain gRPC client, without the waits and retries of the SDK. */
 @Tag("cluster")
-@Order(20)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class QueueProtocolTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -20,6 +20,7 @@ import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
@@ -31,14 +32,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Workers that share the records of topics, on a cluster whose brokers die. */
 @Tag("cluster")
-@Order(24)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.PROCESSES)
 class QueuesTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -10,14 +10,12 @@ import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.FetchedPartition;
 import io.gq.proto.v1.ReadLevel;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who may answer a read, and what it must know before it does. */
 @Tag("cluster")
-@Order(10)
-@SharedCluster(SharedCluster.CALM)
+@SharedCluster
 class ReadLevelsTest {
 
     @Test

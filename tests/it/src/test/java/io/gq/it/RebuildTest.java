@@ -12,6 +12,7 @@ import io.gq.core.ErrorCode;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
@@ -24,14 +25,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas whose files were taken away or damaged come back equal, and never harm the others. */
 @Tag("cluster")
-@Order(22)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.SHIPPED)
 class RebuildTest {
 
     @Test

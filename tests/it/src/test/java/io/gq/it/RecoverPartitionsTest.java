@@ -10,6 +10,7 @@ import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ReadLevel;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
  * durability=fsync two replicas are damaged. gq-admin recover-partitions opens both with what is left.
  */
 @Tag("cluster")
-@Order(1)
 class RecoverPartitionsTest {
 
     private static final String TOPIC = "replicated";
@@ -41,6 +40,7 @@ class RecoverPartitionsTest {
     void shouldOpenThePartitionWithTheMostCompleteReplicasWhenAnOperatorAcceptsTheLoss() {
         // with small payload in the Raft log as well there would be less to lose
         try (ClusterFixture cluster = ClusterFixture.named("recover")
+                .profile(Profile.SHIPPED)
                 .set("append.inline_bytes_max", "0")
                 .build()) {
             Topics topics = new Topics(cluster);
@@ -128,8 +128,9 @@ class RecoverPartitionsTest {
     @Test
     @Tag("long")
     void shouldFindAPartitionOfTheCoordinatorThatNeedsRecovery() {
-        try (ClusterFixture cluster =
-                ClusterFixture.named("recover-coordinator").start()) {
+        try (ClusterFixture cluster = ClusterFixture.named("recover-coordinator")
+                .profile(Profile.SHIPPED)
+                .start()) {
             Topics topics = new Topics(cluster);
             AdminTool admin = new AdminTool(cluster);
             topics.create(SYNCED, 1, 3);
@@ -159,7 +160,9 @@ class RecoverPartitionsTest {
     @Test
     @Tag("long")
     void shouldRecoverEverythingFromOneBrokerWhenTheOthersAreWipedOrReturnWithMore() {
-        try (ClusterFixture cluster = ClusterFixture.named("recover-survivor").start()) {
+        try (ClusterFixture cluster = ClusterFixture.named("recover-survivor")
+                .profile(Profile.SHIPPED)
+                .start()) {
             Topics topics = new Topics(cluster);
             AdminTool admin = new AdminTool(cluster);
             FixtureBroker survivor = cluster.node(1);

@@ -7,18 +7,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.Topics;
 import io.gq.it.load.Load;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Topics with durability=replicated: killed processes lose nothing, and a machine that went down does not vote with what it forgot. */
 @Tag("cluster")
-@Order(1)
 class ReplicatedTopicTest {
 
     private static final Map<String, String> REPLICATED = Map.of("durability", "replicated");
@@ -26,7 +25,8 @@ class ReplicatedTopicTest {
     @Test
     @Tag("long")
     void shouldLoseNothingWhenProcessesAreKilledAndRejoinWhenAMachineWentDown() throws IOException {
-        try (ClusterFixture cluster = ClusterFixture.named("replicated").build()) {
+        try (ClusterFixture cluster =
+                ClusterFixture.named("replicated").profile(Profile.SHIPPED).build()) {
             for (FixtureBroker broker : cluster.brokers()) {
                 broker.bootAs("first-boot-of-" + broker.node());
             }
@@ -80,8 +80,9 @@ class ReplicatedTopicTest {
 
     @Test
     void shouldStayClosedAndSayWhyWhenAllMachinesWentDown() throws IOException {
-        try (ClusterFixture cluster =
-                ClusterFixture.named("replicated-all-down").build()) {
+        try (ClusterFixture cluster = ClusterFixture.named("replicated-all-down")
+                .profile(Profile.SHIPPED)
+                .build()) {
             for (FixtureBroker broker : cluster.brokers()) {
                 broker.bootAs("first");
             }

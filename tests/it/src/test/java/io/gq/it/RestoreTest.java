@@ -39,7 +39,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a cluster with every kind of state, and restores it into another. {@code scripts/backup-check.sh} adds S3 and kills. */
 @Tag("node")
-@Order(1)
 @Timeout(120)
 class RestoreTest {
 

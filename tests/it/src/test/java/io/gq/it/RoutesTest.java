@@ -19,6 +19,7 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,14 +35,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Content routes on a cluster of their own, through the CLI and the SDK. */
 @Tag("cluster")
-@Order(1)
 class RoutesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -52,7 +51,7 @@ class RoutesTest {
 
     @BeforeAll
     static void start() {
-        cluster = ClusterFixture.named("routes").start();
+        cluster = ClusterFixture.named("routes").profile(Profile.PROCESSES).start();
         client = GqClient.connect(cluster.bootstrap());
         routes = client.admin().routes();
         tool = new AdminTool(cluster);

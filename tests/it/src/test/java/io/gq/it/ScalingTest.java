@@ -16,6 +16,7 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.PartitionInfo;
 import java.time.Duration;
@@ -53,7 +54,7 @@ class ScalingTest {
 
     @Test
     void shouldGrowFromOneBrokerToThree() {
-        start(ClusterFixture.named("grow").nodes(1));
+        start(ClusterFixture.named("grow").profile(Profile.SHIPPED).nodes(1));
         addTwo();
         assertThat(rejected("rebalance", "--min-replicas", "3")).contains("SCALING_REJECTED", "second cluster");
         assertThat(voters()).containsExactly(1);
@@ -79,7 +80,7 @@ class ScalingTest {
     @ParameterizedTest
     @ValueSource(strings = {"step=ADD_VOTER node=2", "step=REMOVE node=3"})
     void shouldGrowDespiteKillsAndNeverFoundASecondCluster(String moment) {
-        start(ClusterFixture.named("grow-killed").nodes(1));
+        start(ClusterFixture.named("grow-killed").profile(Profile.SHIPPED).nodes(1));
         String clusterId = client.admin().describeCluster().clusterId();
         addTwo();
         FixtureBroker founder = cluster.node(1);
@@ -114,7 +115,7 @@ class ScalingTest {
     @Tag("long")
     @Test
     void shouldReplaceEveryFounder() {
-        start(ClusterFixture.named("replace"));
+        start(ClusterFixture.named("replace").profile(Profile.SHIPPED));
         String founders = cluster.bootstrap();
         try (GqClient idle = GqClient.builder()
                 .bootstrap(founders)
@@ -162,9 +163,11 @@ class ScalingTest {
     @Test
     void shouldRebalanceAndRereplicateAutomatically() {
         start(ClusterFixture.named("automatic")
+                .profile(Profile.SHIPPED)
                 .set("scaling.rebalance_on_join", "true")
                 .set("scaling.rereplicate_after", "2s"));
         try (ClusterFixture duplicate = ClusterFixture.named("duplicate-id")
+                .profile(Profile.SHIPPED)
                 .nodes(1)
                 .set("join", cluster.node(2).address())
                 .build()) {
@@ -195,7 +198,7 @@ class ScalingTest {
     @Tag("long")
     @Test
     void shouldMoveASingleBrokerToAnotherMachine() {
-        start(ClusterFixture.named("relocate").nodes(1));
+        start(ClusterFixture.named("relocate").profile(Profile.SHIPPED).nodes(1));
         cluster.add();
         cluster.startAll();
         restartFounderWithJoin();

@@ -9,7 +9,6 @@ import io.gq.it.cluster.SharedCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,9 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The controls of named schedules, through the command line. */
 @Tag("cluster")
-@Order(25)
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class ScheduleCommandsTest {
 
     @TempDir

@@ -13,13 +13,11 @@ import io.gq.proto.v1.ReadLevel;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rot of records that nobody reads is found in a running cluster, and mended. */
 @Tag("cluster")
-@Order(1)
 class ScrubTest {
 
     private static final int RECORDS = 60;

@@ -13,14 +13,12 @@ import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SharedCluster;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code gq search}. */
 @Tag("cluster")
-@Order(10)
-@SharedCluster(SharedCluster.CALM)
+@SharedCluster
 class SearchCommandTest {
 
     private static final long START_MS = 1_700_000_000_000L;

@@ -29,6 +29,7 @@ import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SecureCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +65,7 @@ class SecurityClusterTest {
     @BeforeAll
     static void start() throws Exception {
         secure = SecureCluster.start(ClusterFixture.named("security")
+                .profile(Profile.PROCESSES)
                 .set("groups.shards", "1")
                 .set("raft.controller_snapshot_entries", "100"));
         security = secure.admin().security();

@@ -5,20 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.it.load.Load;
 import io.gq.proto.v1.PartitionInfo;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stops that are meant, and processes that stand still. */
 @Tag("cluster")
-@Order(21)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.SHIPPED)
 class StopTest {
 
     @Test

@@ -30,14 +30,12 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a release stored opens whole and goes on; {@code resources/stored/make.sh} makes such a data directory. */
 @Tag("node")
-@Order(1)
 class StoredByReleaseTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);

@@ -15,6 +15,7 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.it.cluster.BrokerPorts;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.testing.TestCertificates;
 import java.io.EOFException;
 import java.io.IOException;
@@ -28,14 +29,12 @@ import java.util.List;
 import java.util.TreeSet;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three brokers that speak nothing but TLS, to clients and to each other. */
 @Tag("node")
-@Order(1)
 class TlsClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(3);
@@ -49,6 +48,7 @@ class TlsClusterTest {
                 Files.createDirectory(keys.resolve("ours")), "broker1", "broker2", "broker3", "alice");
         TestCertificates foreign = TestCertificates.make(Files.createDirectory(keys.resolve("foreign")), "alice");
         try (ClusterFixture cluster = ClusterFixture.named("tls")
+                .profile(Profile.PROCESSES)
                 .set("peer_identities", "broker1,broker2,broker3")
                 .build()) {
             cluster.brokers().forEach(broker -> speakTls(broker, ours));

@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.cli.Tool;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.Topics;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands that query replicas, with their default timeouts, while a broker neither responds nor closes its connections. */
 @Tag("cluster")
-@Order(1)
 class UnresponsiveBrokerTest {
 
     @Test
     void shouldReportTheReplicasOfAPausedBrokerAsUnknown() {
-        try (ClusterFixture cluster = ClusterFixture.named("unresponsive").start()) {
+        try (ClusterFixture cluster =
+                ClusterFixture.named("unresponsive").profile(Profile.SHIPPED).start()) {
             Topics topics = new Topics(cluster);
             topics.create("logs", 3, 1);
             for (int partition = 0; partition < 3; partition++) {

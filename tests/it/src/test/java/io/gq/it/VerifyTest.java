@@ -12,6 +12,7 @@ import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.Topics;
 import io.gq.store.RocksStateStore;
 import io.gq.store.RocksStateStoreConfig;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** {@code gq-admin verify} finds what is rotten, and has it mended. */
 @Tag("cluster")
-@Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class VerifyTest {
 
@@ -43,6 +43,7 @@ class VerifyTest {
     @BeforeAll
     static void start() {
         cluster = ClusterFixture.named("verify")
+                .profile(Profile.PROCESSES)
                 .set("append.inline_bytes_max", "0") // what lies in the Raft log too is mended from there
                 .set("scrub.bytes_per_second", "0")
                 .start();

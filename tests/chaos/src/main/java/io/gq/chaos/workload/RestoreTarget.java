@@ -5,6 +5,7 @@ import io.gq.client.GqClient;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import io.gq.testing.history.CheckResult;
 import io.gq.testing.history.FindingKind;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ public record RestoreTarget(Path dir) {
     /** Returns the result of the inspection, or a finding if the point cannot be restored. */
     CheckResult restore(Path location, long point, Function<GqClient, CheckResult> inspection) {
         ClusterFixture.Builder builder = ClusterFixture.named("restored")
+                .profile(Profile.PROCESSES)
                 .dir(dir.resolve("restored-" + point))
                 .nodes(1)
                 .set("groups.shards", "4")

@@ -88,6 +88,7 @@ final class ClassArchive {
     private static Path make(Path dir) {
         Path archive = dir.resolve("broker.jsa");
         try (ClusterFixture cluster = ClusterFixture.named("classes")
+                .profile(Profile.PROCESSES)
                 .dir(dir.resolve("cluster"))
                 .nodes(1)
                 .set("topics.replicas", "1")

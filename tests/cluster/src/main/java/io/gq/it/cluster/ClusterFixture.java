@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +24,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of broker processes on loopback ports, in a directory of its own below {@code target/clusters}. The first three nodes
- * are the controllers (the first alone, where there are fewer). Everything waits for a bounded time; {@link #close} ends all processes and deletes the data, the output files
- * stay. Used by one thread.
+ * A cluster of brokers on loopback ports, in a directory of its own below {@code target/clusters}. Its {@link Profile} decides how they run. The
+ * first three nodes are the controllers, or only the first if there are fewer. Every wait is bounded. {@link #close} ends all brokers and deletes
+ * their data, but keeps their output. Used by one thread.
  */
 public final class ClusterFixture implements AutoCloseable {
 
@@ -34,12 +35,16 @@ public final class ClusterFixture implements AutoCloseable {
 
     private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(90);
 
+    /** Well below the silence after which the brokers of {@link Profile#EMBEDDED} declare each other dead. */
+    private static final Duration TIME_STEP = Duration.ofSeconds(10);
+
     private final String name;
     private final Path dir;
     private final List<FixtureBroker> brokers;
     private final Thread lastResort;
     private final Builder template;
     private final Set<Integer> forgotten = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
     private volatile ClientLogin login = ClientLogin.NONE;
 
     private ClusterFixture(Builder template, Path dir, List<FixtureBroker> founding) {
@@ -49,6 +54,7 @@ public final class ClusterFixture implements AutoCloseable {
         this.brokers = new CopyOnWriteArrayList<>(founding);
         this.lastResort = new Thread(() -> brokers.forEach(FixtureBroker::retire));
         Runtime.getRuntime().addShutdownHook(lastResort);
+        FailureLogs.watch(this);
     }
 
     /** @param name of the directory; unique among the clusters of a test run */
@@ -60,6 +66,7 @@ public final class ClusterFixture implements AutoCloseable {
     public static final class Builder {
         private final String name;
         private final Map<String, String> settings = new TreeMap<>();
+        private Profile profile = Profile.EMBEDDED;
         private int nodes = 3;
         private IntFunction<String> host = node -> "127.0.0.1";
         private IntFunction<BrokerPorts> ports = node -> BrokerPorts.free();
@@ -76,7 +83,12 @@ public final class ClusterFixture implements AutoCloseable {
             settings.put("storage.disk_check_interval", "200ms");
             settings.put("storage.disk_reserve_bytes", "16MB");
             settings.put("topics.segment_bytes", "16MB");
-            settings.put("balance.delay", "2s");
+        }
+
+        /** {@link Profile#EMBEDDED} if none is given. What {@link #set} sets overrides the profile's settings. */
+        public Builder profile(Profile value) {
+            profile = value;
+            return this;
         }
 
         public Builder nodes(int count) {
@@ -118,7 +130,7 @@ public final class ClusterFixture implements AutoCloseable {
             return this;
         }
 
-        /** Makes the cluster, without starting a process. */
+        /** Makes the cluster, without starting a broker. */
         public ClusterFixture build() {
             Path dir = this.dir == null ? Path.of("target", "clusters", name).toAbsolutePath() : this.dir;
             DataFiles.deleteTree(dir);
@@ -127,6 +139,7 @@ public final class ClusterFixture implements AutoCloseable {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+            profile.settings().forEach(settings::putIfAbsent);
             List<BrokerPorts> ports =
                     IntStream.rangeClosed(1, nodes).mapToObj(this.ports).toList();
             settings.put(
@@ -138,7 +151,7 @@ public final class ClusterFixture implements AutoCloseable {
             List<FixtureBroker> brokers = new ArrayList<>();
             for (int node = 1; node <= nodes; node++) {
                 brokers.add(new FixtureBroker(
-                        node, host.apply(node), dir.resolve("node-" + node), ports.get(node - 1), settings));
+                        node, profile, host.apply(node), dir.resolve("node-" + node), ports.get(node - 1), settings));
             }
             if (kafka) {
                 brokers.forEach(broker -> broker.listenForKafka(Ports.free()));
@@ -181,7 +194,12 @@ public final class ClusterFixture implements AutoCloseable {
         settings.remove("controllers");
         settings.put("join", bootstrap());
         FixtureBroker added = new FixtureBroker(
-                node, template.host.apply(node), dir.resolve("node-" + node), template.ports.apply(node), settings);
+                node,
+                template.profile,
+                template.host.apply(node),
+                dir.resolve("node-" + node),
+                template.ports.apply(node),
+                settings);
         brokers.add(added);
         return added;
     }
@@ -248,6 +266,14 @@ public final class ClusterFixture implements AutoCloseable {
                 .until(() -> brokers().stream().allMatch(FixtureBroker::ready));
     }
 
+    /** Moves the clocks of all brokers forward together. What is due by then has begun when this returns. It needs {@link Profile#EMBEDDED}. */
+    public void advance(Duration by) {
+        for (Duration left = by; left.compareTo(Duration.ZERO) > 0; left = left.minus(TIME_STEP)) {
+            Duration step = Collections.min(List.of(left, TIME_STEP));
+            brokers().forEach(broker -> broker.advance(step));
+        }
+    }
+
     /** SIGKILL to all, within a few milliseconds. */
     public void killAll() {
         List<FixtureBroker> running =
@@ -261,13 +287,19 @@ public final class ClusterFixture implements AutoCloseable {
         return brokers.stream().map(broker -> broker.outputTail(lines)).collect(Collectors.joining("\n"));
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     @Override
     public void close() {
+        closed = true;
         try {
             Runtime.getRuntime().removeShutdownHook(lastResort);
         } catch (IllegalStateException e) {
             // the virtual machine ends already
         }
+        brokers.forEach(FixtureBroker::destroy);
         brokers.forEach(FixtureBroker::close);
         if (Boolean.getBoolean(KEEP_DATA)) {
             return;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.client.ClientTls;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -16,22 +15,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One broker in a process of its own, with its own directory: {@code data/} and the output of every run in {@code out.log}. Used by
- * one thread.
+ * One broker of a {@link ClusterFixture}, with its own directory: {@code data/} and the output of every run in {@code out.log}. The methods
+ * that send signals or configure its JVM need a {@link Profile} with processes. Used by one thread.
  */
 public final class FixtureBroker implements AutoCloseable {
 
@@ -41,6 +36,7 @@ public final class FixtureBroker implements AutoCloseable {
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
     private final int node;
+    private final boolean embedded;
     private final String host;
     private final Path home;
     private final BrokerPorts ports;
@@ -53,11 +49,12 @@ public final class FixtureBroker implements AutoCloseable {
     private final AtomicInteger starts = new AtomicInteger();
     private @Nullable ClientTls peerTls;
     private boolean retired;
-    private volatile @Nullable Process process;
+    private volatile @Nullable BrokerRun run;
 
     /** @param host a loopback name or address, IPv6 in brackets */
-    FixtureBroker(int node, String host, Path home, BrokerPorts ports, Map<String, String> settings) {
+    FixtureBroker(int node, Profile profile, String host, Path home, BrokerPorts ports, Map<String, String> settings) {
         this.node = node;
+        this.embedded = profile == Profile.EMBEDDED;
         this.host = host;
         this.home = home;
         this.ports = ports;
@@ -140,7 +137,7 @@ public final class FixtureBroker implements AutoCloseable {
         property("gq.boot_id_file", file.toString());
     }
 
-    /** Starts the process and returns at once. */
+    /** Starts the broker and returns at once. */
     public synchronized void start() {
         if (retired) {
             throw new IllegalStateException("Broker " + node + " cannot start, because this JVM is exiting.");
@@ -151,33 +148,26 @@ public final class FixtureBroker implements AutoCloseable {
         try {
             Files.createDirectories(home);
             starts.incrementAndGet();
-            process = new ProcessBuilder(command())
-                    .directory(home.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(
-                            ProcessBuilder.Redirect.appendTo(outputFile().toFile()))
-                    .start();
+            run = embedded ? startEmbedded() : new ProcessRun(launcher, jvmOptions(), allSettings(), outputFile());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private List<String> command() {
-        List<String> command = new ArrayList<>(launcher);
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms256m", // growing the heap or the metaspace takes full collections, which peers mistake for a death
-                "-XX:MetaspaceSize=128m",
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:CompileThresholdScaling=0.2", // as bin/launch.sh does on two processors
-                "-XX:+ExitOnOutOfMemoryError"));
-        String classPath = classPath();
-        command.addAll(ClassArchive.options(classPath));
-        command.addAll(options);
-        properties.forEach((key, value) -> command.add("-D" + key + "=" + value));
-        command.addAll(List.of("-cp", classPath, "io.gq.broker.Main"));
+    private BrokerRun startEmbedded() {
+        if (!launcher.isEmpty() || !jvmOptions().isEmpty()) {
+            throw needsProcess();
+        }
+        return new EmbeddedRun(allSettings(), outputFile());
+    }
+
+    private List<String> jvmOptions() {
+        List<String> all = new ArrayList<>(options);
+        properties.forEach((key, value) -> all.add("-D" + key + "=" + value));
+        return all;
+    }
+
+    private List<String> allSettings() {
         Map<String, String> all = new TreeMap<>(settings);
         all.put("node_id", Integer.toString(node));
         all.putIfAbsent("data_dir", dataDir().toString());
@@ -186,102 +176,61 @@ public final class FixtureBroker implements AutoCloseable {
         all.put("listeners.raft_replicated.bind", host + ":" + ports.replicated());
         all.put("listeners.controller.bind", host + ":" + ports.controller());
         all.put("listeners.http.bind", host + ":" + ports.http());
-        all.forEach((key, value) -> {
-            command.add("--set");
-            command.add(key + "=" + value);
-        });
-        return command;
-    }
-
-    /** What the broker itself needs; nothing of the tests. */
-    private static String classPath() {
-        String all = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        return Arrays.stream(all.split(File.pathSeparator))
-                .filter(entry -> new File(entry).exists()) // a module with tests alone has no classes
-                .filter(entry -> Stream.of(
-                                "/target/test-classes",
-                                "/tests/cluster/",
-                                "/tests/chaos/target/classes",
-                                "gq-tests-",
-                                "gq-cli",
-                                "/cli/target",
-                                "gq-testing",
-                                "/testing/target",
-                                "junit",
-                                "assertj",
-                                "awaitility",
-                                "surefire")
-                        .noneMatch(entry::contains))
-                .collect(Collectors.joining(File.pathSeparator));
+        return all.entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .toList();
     }
 
     public boolean alive() {
-        return process != null && process.isAlive();
+        BrokerRun last = run;
+        return last != null && last.alive();
     }
 
     public long pid() {
-        return running().pid();
+        return process().pid();
     }
 
     /** SIGKILL; returns when the process is gone. */
     public void kill() {
-        Process running = running();
-        running.destroyForcibly();
-        awaitExit(running);
+        killNow();
+        awaitExit();
     }
 
     /** SIGKILL, without waiting: for several processes at one moment. */
     public void killNow() {
-        running().destroyForcibly();
+        process().destroy();
     }
 
-    /** SIGTERM; returns when the process has ended. */
+    /** SIGTERM; returns the exit code when the process has ended. */
     public int terminate() {
-        Process running = running();
-        running.destroy();
-        return awaitExit(running);
+        process().requestStop();
+        return awaitExit();
     }
 
     /** SIGSTOP: the process stands still, its connections stay open. */
     public void pause() {
-        signal("STOP");
+        process().signal("STOP");
     }
 
     /** SIGCONT. */
     public void resume() {
-        signal("CONT");
+        process().signal("CONT");
     }
 
-    private void signal(String name) {
-        try {
-            Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
-            if (!kill.waitFor(5, TimeUnit.SECONDS) || kill.exitValue() != 0) {
-                throw new IllegalStateException("kill -" + name + " " + pid() + " failed");
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
+    void advance(Duration by) {
+        if (!(started() instanceof EmbeddedRun inThisJvm)) {
+            throw new IllegalStateException("Only the brokers of Profile.EMBEDDED have a clock that can be advanced.");
         }
+        inThisJvm.advance(by);
     }
 
-    /** Waits for a process that ends by itself. */
+    /** Waits for a broker that ends by itself, and returns its exit code. */
     public int awaitExit() {
-        return awaitExit(running());
-    }
-
-    private int awaitExit(Process running) {
-        try {
-            if (!running.waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                running.destroyForcibly();
-                fail("broker %d did not end within %s:%n%s", node, EXIT_TIMEOUT, outputTail(80));
-            }
-            return running.exitValue();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        BrokerRun last = started();
+        return last.awaitExit(EXIT_TIMEOUT).orElseGet(() -> {
+            last.destroy();
+            return fail("broker %d did not end within %s:%n%s", node, EXIT_TIMEOUT, outputTail(80));
+        });
     }
 
     /** Waits until {@code /health/ready} says yes. */
@@ -293,7 +242,7 @@ public final class FixtureBroker implements AutoCloseable {
                     .pollInterval(Duration.ofMillis(100))
                     .until(() -> {
                         if (!alive()) {
-                            fail("broker %d ended with %d:%n%s", node, running().exitValue(), outputTail(80));
+                            fail("broker %d ended with %d:%n%s", node, awaitExit(), outputTail(80));
                         }
                         return ready();
                     });
@@ -321,7 +270,7 @@ public final class FixtureBroker implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> {
                     if (!alive()) {
-                        fail("broker %d ended with %d:%n%s", node, running().exitValue(), outputTail(80));
+                        fail("broker %d ended with %d:%n%s", node, awaitExit(), outputTail(80));
                     }
                     return get("/health/live").isPresent();
                 });
@@ -379,27 +328,44 @@ public final class FixtureBroker implements AutoCloseable {
         DataFiles.deleteTree(dataDir());
     }
 
-    private Process running() {
-        if (process == null) {
+    private BrokerRun started() {
+        BrokerRun last = run;
+        if (last == null) {
             throw new IllegalStateException("broker " + node + " was never started");
+        }
+        return last;
+    }
+
+    private ProcessRun process() {
+        if (!(started() instanceof ProcessRun process)) {
+            throw needsProcess();
         }
         return process;
     }
 
-    /** Ends the process for good. Other threads keep running during a shutdown hook, and a broker that they started would be orphaned. */
+    private IllegalStateException needsProcess() {
+        return new IllegalStateException(
+                "Broker " + node + " runs in the test's JVM. Use Profile.PROCESSES or Profile.SHIPPED.");
+    }
+
+    /** Ends the broker for good. Other threads keep running during a shutdown hook, and a broker that they started would be orphaned. */
     synchronized void retire() {
         retired = true;
         close();
     }
 
-    /** Waits despite an interrupt: a timeout interrupts the test, and an exception here would leave its other brokers running. */
+    /** Starts what {@link #close} waits for. */
+    void destroy() {
+        if (alive()) {
+            started().destroy();
+        }
+    }
+
     @Override
     public void close() {
-        if (process != null && process.isAlive()) {
-            process.destroyForcibly()
-                    .onExit()
-                    .orTimeout(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+        if (alive()) {
+            destroy();
+            awaitExit();
         }
     }
 }

@@ -7,22 +7,12 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test class that works on a cluster of three shared with all other classes that name the same one. It is started before the
- * first of them, stopped when a class names another one, and whole again before each test. The faulty one has no topic when a test begins. Tests take a
- * {@link ClusterFixture} as a parameter.
- *
- * <p>Classes with clusters of their own have {@code @Order(1)}, those on the calm one 10, on the faulty one more: so no other one of the module runs meanwhile.
+ * Marks a test class that shares a cluster of three with all others of the same profile. Its tests take a {@link ClusterFixture} as a parameter.
+ * When a test begins, all brokers are ready and there is no topic. Groups remain, so their names must be unique.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(SharedClusterExtension.class)
 public @interface SharedCluster {
-    /** Its name: {@link #CALM} or {@link #FAULTY}. */
-    String value();
-
-    /** Nobody hurts it. */
-    String CALM = "calm";
-
-    /** Its brokers are killed, wiped and damaged. */
-    String FAULTY = "faulty";
+    Profile value() default Profile.EMBEDDED;
 }

@@ -1,24 +1,20 @@
 package io.gq.it.cluster;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
-import org.junit.jupiter.api.extension.TestWatcher;
 
-/** Keeps the clusters named by {@link SharedCluster} and shows what their brokers said when a test fails. */
-final class SharedClusterExtension implements BeforeEachCallback, ParameterResolver, TestWatcher {
-
-    private static final int LINES_SHOWN = 60;
+/** Starts and stops the clusters of {@link SharedCluster}. */
+final class SharedClusterExtension implements BeforeEachCallback, ParameterResolver {
 
     @Override
     public void beforeEach(ExtensionContext context) {
         ClusterFixture cluster = cluster(context);
         cluster.startAll();
-        if (cluster.name().equals(SharedCluster.FAULTY)) {
-            new Topics(cluster).deleteAll(); // each restart would have to bring them up
-        }
+        new Topics(cluster).deleteAll();
     }
 
     @Override
@@ -31,20 +27,14 @@ final class SharedClusterExtension implements BeforeEachCallback, ParameterResol
         return cluster(context);
     }
 
-    @Override
-    public void testFailed(ExtensionContext context, Throwable cause) {
-        System.out.println(
-                context.getDisplayName() + " failed:\n" + cluster(context).outputs(LINES_SHOWN));
-    }
-
     private static ClusterFixture cluster(ExtensionContext context) {
-        String name = context.getRequiredTestClass()
+        Profile profile = context.getRequiredTestClass()
                 .getAnnotation(SharedCluster.class)
                 .value();
         return context.getRoot()
                 .getStore(ExtensionContext.Namespace.create(SharedClusterExtension.class))
                 .computeIfAbsent(Running.class, key -> new Running(), Running.class)
-                .named(name);
+                .of(profile);
     }
 
     /** The one cluster that runs: two at a time would only slow each other down. */
@@ -52,11 +42,12 @@ final class SharedClusterExtension implements BeforeEachCallback, ParameterResol
 
         private @Nullable ClusterFixture cluster;
 
-        ClusterFixture named(String name) {
+        ClusterFixture of(Profile profile) {
+            String name = "shared-" + profile.name().toLowerCase(Locale.ROOT);
             ClusterFixture present = cluster;
             if (present == null || !present.name().equals(name)) {
                 close();
-                present = ClusterFixture.named(name).kafka().start();
+                present = ClusterFixture.named(name).profile(profile).kafka().start();
                 cluster = present;
             }
             return present;

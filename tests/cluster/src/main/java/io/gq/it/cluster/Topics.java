@@ -123,7 +123,7 @@ public final class Topics {
                         broker -> broker != null && broker.alive());
     }
 
-    /** Waits until the preferred leader leads. Unlike any other leader, it is not replaced by leader balancing during a test. */
+    /** Waits until the preferred leader leads. It needs a transfer, or a cluster that balances leaders. */
     public FixtureBroker preferredLeader(String name, int partition) {
         int preferred = partition(name, partition).getReplicas(0);
         return await("preferred leader of " + name + "-" + partition)

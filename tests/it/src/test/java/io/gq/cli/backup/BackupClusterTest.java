@@ -27,6 +27,7 @@ import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.objects.DirectoryStore;
@@ -42,7 +43,6 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,9 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code gq-admin backup} writes, and how it continues after failures. */
 @Tag("cluster")
-@Order(28)
 @Timeout(180)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.PROCESSES)
 class BackupClusterTest {
 
     private static final Duration LONG = Duration.ofSeconds(90);

@@ -42,16 +42,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The consistency of restore points that are captured under load. */
 @Tag("cluster")
-@Order(27)
 @Timeout(180)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class RestorePointTest {
 
     private static final Duration LONG = Duration.ofSeconds(90);
@@ -146,7 +144,7 @@ class RestorePointTest {
     @Test
     void shouldDiscardACaptureAfterALeaderChange() {
         topics.create("input", 1, 3);
-        FixtureBroker former = topics.preferredLeader("input", 0);
+        FixtureBroker former = topics.leader("input", 0);
         FixtureBroker successor = topics.followers("input", 0).get(0);
         try (RawClient raw = new RawClient(former.address())) {
             BackupsGrpc.BackupsBlockingStub backups = BackupsGrpc.newBlockingStub(raw.channel());
@@ -168,7 +166,7 @@ class RestorePointTest {
     void shouldResumeQueuesAfterAnAbandonedPause() {
         topics.create("input", 1, 3);
         client.queues().create(NewQueue.over("input", "work"));
-        try (RawClient raw = topics.preferredLeader("input", 0).connect();
+        try (RawClient raw = topics.leader("input", 0).connect();
                 QueueConsumer worker = client.queueConsumer("work").build()) {
             BackupsGrpc.BackupsBlockingStub backups = BackupsGrpc.newBlockingStub(raw.channel());
             BackupSessionId abandoned = begin(backups);

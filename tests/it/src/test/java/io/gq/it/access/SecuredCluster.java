@@ -84,7 +84,6 @@ final class SecuredCluster implements AutoCloseable {
                 .set("peer_identities", "broker")
                 .set("groups.shards", "1")
                 .set("topics.replicas", "1")
-                .set("balance.enabled", "false")
                 .set("kafka.auto_create_topics", "true")
                 .set("security.mode", "enforced")
                 .set(

@@ -24,6 +24,7 @@ import io.gq.core.service.DryRunNames;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.LoginGrpc;
 import io.gq.proto.v1.ScramRequest;
+import io.gq.testing.Ports;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -220,7 +221,7 @@ class DryRunMethodsTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        httpPort = LocalBroker.freePort();
+        httpPort = Ports.free();
         broker = new LocalBroker(folder, "http.enabled=true", "listeners.http.bind=127.0.0.1:" + httpPort);
         connection = Grpc.newChannelBuilder(broker.connection().get(1), InsecureChannelCredentials.create())
                 .build();

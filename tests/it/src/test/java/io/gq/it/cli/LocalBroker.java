@@ -13,8 +13,6 @@ import io.gq.client.queue.QueueDescription;
 import io.gq.core.TopicPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,12 +66,6 @@ final class LocalBroker implements AutoCloseable {
                 "admin",
                 "--login-password-file",
                 password.toString());
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
     }
 
     /** Single quotes group words, and the text after {@code <<<} is the input file. */

@@ -19,6 +19,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.security.Acl;
 import io.gq.core.security.AclFilter;
 import io.gq.core.security.UserDescription;
+import io.gq.testing.Ports;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -90,7 +91,7 @@ class ReplacedObjectsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        int port = LocalBroker.freePort();
+        int port = Ports.free();
         relay = new LossyRelay(port);
         broker = new LocalBroker(
                 folder, "listeners.grpc.bind=127.0.0.1:" + port, "listeners.grpc.advertised=127.0.0.1:" + relay.port());
@@ -99,7 +100,7 @@ class ReplacedObjectsTest {
                 .bootstrap("127.0.0.1:" + port)
                 .credentials(Credentials.password("admin", LocalBroker.PASSWORD))
                 .build();
-        closedPort = LocalBroker.freePort();
+        closedPort = Ports.free();
         Stream.of("source", "target", "letters").forEach(topic -> broker.ok(TOPIC.replace("NAME", topic)));
     }
 

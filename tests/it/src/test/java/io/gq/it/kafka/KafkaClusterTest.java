@@ -12,6 +12,7 @@ import io.gq.client.group.GroupSummary;
 import io.gq.core.CoordinatorTopic;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawKafkaClient;
 import io.gq.it.cluster.Topics;
 import java.io.UncheckedIOException;
@@ -53,7 +54,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Kafka clients on three brokers. The last two tests kill them. */
 @Tag("cluster")
-@Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KafkaClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -64,9 +64,9 @@ class KafkaClusterTest {
     @BeforeAll
     static void start() {
         cluster = ClusterFixture.named("kafka")
+                .profile(Profile.PROCESSES)
                 .kafka()
                 .set("moves.bytes_per_second", "64KB")
-                .set("balance.enabled", "false")
                 .start();
         admin = Admin.create(Map.of("bootstrap.servers", cluster.kafkaBootstrap()));
     }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawKafkaClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,6 +72,7 @@ class KafkaFollowerFetchTest {
     static void start(@TempDir Path directory) throws IOException {
         Path password = Files.writeString(directory.resolve("password"), PASSWORD);
         cluster = ClusterFixture.named("kafka-follower-fetch")
+                .profile(Profile.SHIPPED)
                 .kafka()
                 .set("fetch.follower_warmup", "0s")
                 .set("fetch.wait_max", "10m") // longer than a test may take

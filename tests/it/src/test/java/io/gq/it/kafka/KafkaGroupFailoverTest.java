@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.core.CoordinatorTopic;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.Topics;
 import io.gq.it.kafka.GroupClients.Member;
 import io.gq.it.kafka.GroupClients.Protocol;
@@ -17,7 +18,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Kafka's Java consumers while their coordinator is killed. */
 @Tag("cluster")
 @Tag("long")
-@Order(1)
 class KafkaGroupFailoverTest {
 
     private static final int PARTITIONS = 6;
@@ -36,6 +35,7 @@ class KafkaGroupFailoverTest {
     @BeforeAll
     static void start() {
         cluster = ClusterFixture.named("kafka-group-failover")
+                .profile(Profile.SHIPPED)
                 .nodes(3)
                 .kafka()
                 .set("groups.shards", "2")

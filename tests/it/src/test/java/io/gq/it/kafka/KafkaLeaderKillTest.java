@@ -3,6 +3,7 @@ package io.gq.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.util.ArrayList;
@@ -12,14 +13,12 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
 @Tag("smoke")
-@Order(26)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.PROCESSES)
 class KafkaLeaderKillTest {
 
     private static final String TOPIC = "kafka-leader-kill";

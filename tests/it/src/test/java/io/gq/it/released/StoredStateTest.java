@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,7 +41,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every kind of state that a release stored opens, survives the upgrade and keeps working. {@link ReleaseRecorder} records it. */
 @Tag("node")
-@Order(1)
 @Timeout(300)
 class StoredStateTest {
 

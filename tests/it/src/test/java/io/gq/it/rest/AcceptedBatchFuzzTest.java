@@ -14,6 +14,7 @@ import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ProduceResponse;
@@ -27,7 +28,6 @@ import java.util.stream.IntStream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
  * ordinary record that follows. {@code -Dgq.fuzz.batches} sets the number of seeds.
  */
 @Tag("cluster")
-@Order(1)
 class AcceptedBatchFuzzTest {
 
     private static final int BATCHES = Integer.getInteger("gq.fuzz.batches", 7);
@@ -49,7 +48,10 @@ class AcceptedBatchFuzzTest {
 
     @BeforeAll
     static void start() {
-        cluster = ClusterFixture.named("odd-batches").nodes(1).build();
+        cluster = ClusterFixture.named("odd-batches")
+                .profile(Profile.PROCESSES)
+                .nodes(1)
+                .build();
         broker = cluster.node(1);
         broker.jvmOption("-Xmx256m");
         cluster.startAll();

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,9 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code gq jobs enqueue} and the REST API read the same jobs. */
 @Tag("cluster")
-@Order(26)
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class JobFormatTest {
 
     @TempDir

@@ -45,6 +45,7 @@ import io.gq.core.service.HealthReport;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import io.gq.testing.FakeAuthentication;
 import io.gq.testing.ManualScheduler;
 import java.io.IOException;
@@ -205,6 +206,7 @@ class RestApiBenchmark {
     @Test
     void workersAndJobs() {
         try (ClusterFixture cluster = ClusterFixture.named("rest-benchmark")
+                        .profile(Profile.SHIPPED)
                         .nodes(2)
                         .set("topics.replicas", "1")
                         .start();

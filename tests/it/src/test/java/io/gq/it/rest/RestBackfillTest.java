@@ -7,12 +7,10 @@ import io.gq.client.GqClient;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.it.cluster.ClusterFixture;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
-@Order(1)
 class RestBackfillTest {
 
     @Test

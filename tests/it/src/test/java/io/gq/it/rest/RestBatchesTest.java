@@ -18,16 +18,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Batches of jobs and the controls of schedules, over REST and in the SDK. */
 @Tag("cluster")
-@Order(26)
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class RestBatchesTest {
 
     private static final String QUEUE = "/queues/work";

@@ -9,6 +9,7 @@ import io.gq.client.admin.Admin;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import java.time.Duration;
 import java.util.Base64;
@@ -28,9 +29,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 @Tag("cluster")
-@Order(99) // last on its cluster, which it leaves without a quorum
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster(Profile.SHIPPED)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RestClusterTest {
 

@@ -14,13 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
-@Order(26)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class RestConsumersTest {
 
     /** A consumer that sends each request to another broker. */

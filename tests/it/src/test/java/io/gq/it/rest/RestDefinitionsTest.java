@@ -12,16 +12,14 @@ import io.gq.it.cluster.SharedCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Exporting and applying definitions over REST, through brokers that lead only some of the partitions. */
 @Tag("cluster")
-@Order(26)
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class RestDefinitionsTest {
 
     private static final String APPLY = "/definitions/apply";

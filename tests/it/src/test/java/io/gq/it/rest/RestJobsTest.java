@@ -15,16 +15,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Each queue has a leader on every broker, so most requests are forwarded. */
 @Tag("cluster")
-@Order(26)
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class RestJobsTest {
 
     private static final String QUEUE = "/queues/work";

@@ -14,15 +14,13 @@ import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Tag("cluster")
-@Order(26)
 @Timeout(120)
-@SharedCluster(SharedCluster.FAULTY)
+@SharedCluster
 class RestTransactionsTest {
 
     @Test

@@ -23,14 +23,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports and mirrors of evicted records, and into topics that are larger than the disks. */
 @Tag("node")
-@Order(1)
 class TieredMirrorTest {
 
     private static final int DISK_MB = 3;

@@ -11,14 +11,12 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and restores of a topic that is larger than the disks. */
 @Tag("node")
-@Order(1)
 class TieredRestoreTest {
 
     private static final int DISK_MB = 3;

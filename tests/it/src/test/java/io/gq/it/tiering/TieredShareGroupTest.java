@@ -35,14 +35,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's share consumer on evicted records. Each test has its own topic, so that none of them is cached. */
 @Tag("node")
-@Order(1)
 class TieredShareGroupTest {
 
     @TempDir

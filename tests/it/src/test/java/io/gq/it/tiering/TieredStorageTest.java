@@ -15,6 +15,7 @@ import io.gq.client.queue.QueueRecord;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.RawKafkaClient;
 import io.gq.it.load.ReplicaScan;
@@ -44,14 +45,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tiered topics on three brokers. */
 @Tag("cluster")
-@Order(1)
 class TieredStorageTest {
 
     private static final int RECORDS = 3_000;
@@ -63,7 +62,12 @@ class TieredStorageTest {
 
     @BeforeAll
     static void evictAHistory() throws IOException {
-        cluster = TieredCluster.mounted(ClusterFixture.named("tiered").nodes(3).kafka(), folder.resolve("store"));
+        cluster = TieredCluster.mounted(
+                ClusterFixture.named("tiered")
+                        .profile(Profile.PROCESSES)
+                        .nodes(3)
+                        .kafka(),
+                folder.resolve("store"));
         evicted("history", RECORDS);
     }
 

@@ -13,6 +13,7 @@ import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.ReplicaStatus;
@@ -78,7 +79,7 @@ class TieringBenchmark {
     @BeforeAll
     static void start() throws IOException {
         bucket = new SlowBucket(folder.resolve("bucket"), Duration.ofMillis(30));
-        cluster = bucket.serve(ClusterFixture.named("tiering-benchmark"))
+        cluster = bucket.serve(ClusterFixture.named("tiering-benchmark").profile(Profile.SHIPPED))
                 .set("tiering.cache_bytes", "128MB") // smaller than a replay, so that each one reads the store
                 .set("tiering.upload_bytes_per_second", "0")
                 .set("tiering.deletion_delay", "0s")
