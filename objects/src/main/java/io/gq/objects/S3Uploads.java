@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
-import java.util.Set;
 import java.util.zip.CRC32C;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
@@ -13,15 +12,15 @@ record S3Uploads(boolean md5, String encryption, String kmsKeyId) {
 
     /** @throws StoreSettingsException if an option is invalid */
     static S3Uploads of(S3Options options, S3Caller caller) {
-        if (!Set.of("", "crc32c", "md5").contains(options.checksum())) {
-            throw new StoreSettingsException(
-                    caller.spell("checksum") + ": " + options.checksum() + " (expected: crc32c or md5)");
+        if (!options.hasValidChecksum()) {
+            throw new StoreSettingsException(caller.spell("checksum") + ": " + options.checksum() + " (expected: "
+                    + S3Options.CHECKSUM_EXPECTED + ")");
         }
-        if (!Set.of("", "AES256", "aws:kms", "aws:kms:dsse").contains(options.encryption())) {
-            throw new StoreSettingsException(caller.spell("encryption") + ": " + options.encryption()
-                    + " (expected: AES256, aws:kms or aws:kms:dsse)");
+        if (!options.hasValidEncryption()) {
+            throw new StoreSettingsException(caller.spell("encryption") + ": " + options.encryption() + " (expected: "
+                    + S3Options.ENCRYPTION_EXPECTED + ")");
         }
-        if (!options.kmsKeyId().isEmpty() && !options.encryption().startsWith("aws:kms")) {
+        if (options.hasUnusedKmsKey()) {
             throw new StoreSettingsException(
                     caller.spell("kms-key-id") + " needs " + caller.spell("encryption") + " aws:kms or aws:kms:dsse.");
         }

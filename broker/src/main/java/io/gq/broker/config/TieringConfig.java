@@ -50,6 +50,13 @@ public record TieringConfig(
                         "s3.addressing",
                         s3.addressing(),
                         "path or virtual")
+                .that(s3.hasValidChecksum(), "s3.checksum", s3.checksum(), S3Options.CHECKSUM_EXPECTED)
+                .that(s3.hasValidEncryption(), "s3.encryption", s3.encryption(), S3Options.ENCRYPTION_EXPECTED)
+                .that(
+                        !s3.hasUnusedKmsKey(),
+                        "s3.kms_key_id",
+                        s3.kmsKeyId(),
+                        "no key, unless tiering.s3.encryption is aws:kms or aws:kms:dsse")
                 .that(
                         !s3.instanceRole() || s3.credentialsFile().isEmpty(),
                         "s3.instance_role",

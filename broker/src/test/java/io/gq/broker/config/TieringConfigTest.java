@@ -42,7 +42,10 @@ class TieringConfigTest {
         "extent_bytes=33MB, 16KB to 32MB",
         "s3.endpoint=minio:9000, a URL",
         "s3.region=eu west, a region",
-        "s3.addressing=host, path or virtual"
+        "s3.addressing=host, path or virtual",
+        "s3.checksum=sha1, crc32c or md5",
+        "s3.encryption=kms, AES256",
+        "s3.kms_key_id=alias/gq, aws:kms"
     })
     void shouldRejectAnInvalidValue(String assignment, String expected) {
         assertThatThrownBy(() -> load(assignment))
