@@ -44,6 +44,10 @@ check_scalars() {
   local settings
   prints off effective http.api '{http: {api: off}}'
   prints off effective http.api '{http.api: off}'
+  for settings in '{http: {metrics_path: /m}}' '{http.metrics_path: /m}'; do
+    prints /m yq -N 'select(.kind == "PodMonitor") | .spec.podMetricsEndpoints[0].path' \
+      <(render -f - <<< "{monitoring: {podMonitor: true}, settings: $settings}")
+  done
   prints 107374182400 effective topics.retention_bytes '{topics: {retention_bytes: 107374182400}, kafka: {auto_create_topics: yes}}'
   prints 1.10 effective cluster_name '{cluster_name: "1.10"}'
   for settings in '{cluster_name: no}' '{cluster_name: 1.10}' '{peer_identities: [gq-broker, on]}' \

@@ -8,7 +8,7 @@ spec:
   selector: {matchLabels: {{ include "gq.selector" . }}}
   podMetricsEndpoints:
     - port: http
-      path: {{ dig "http" "metrics_path" "/metrics" .Values.settings | quote }}
+      path: {{ get .Values.settings "http.metrics_path" | default (dig "http" "metrics_path" "/metrics" .Values.settings) | quote }}
       interval: 15s
       {{- if .Values.security.enabled }}
       scheme: https
