@@ -1,5 +1,6 @@
 package io.gq.objects;
 
+import io.gq.core.security.NoProxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
@@ -17,17 +18,20 @@ final class HttpsProxy {
 
     private HttpsProxy() {}
 
-    /** @throws StoreSettingsException if the variable is not the URL of a proxy */
-    static Optional<ProxyConfiguration> of(Map<String, String> environment) {
-        return S3Settings.first("", environment, "https_proxy", "HTTPS_PROXY").map(text -> {
-            URI url = parse(text);
+    /** @param endpoint empty for Amazon's */
+    static Optional<ProxyConfiguration> of(Map<String, String> environment, Optional<URI> endpoint) {
+        String listed = S3Settings.first("", environment, "no_proxy", "NO_PROXY").orElse("");
+        // The SDK compares only host names, so it cannot apply an entry that is a network or has a port.
+        String exempt = endpoint.filter(new NoProxy(listed)::covers)
+                .map(url -> "," + url.getHost().replaceAll("[\\[\\]]", ""))
+                .orElse("");
+        return S3Settings.first("", environment, "https_proxy", "HTTPS_PROXY").map(HttpsProxy::parse).map(url -> {
             ProxyConfiguration.Builder proxy = ProxyConfiguration.builder()
                     .useEnvironmentVariableValues(false)
                     .useSystemPropertyValues(false)
                     .endpoint(URI.create(
                             url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort())))
-                    .nonProxyHosts(exceptions(S3Settings.first("", environment, "no_proxy", "NO_PROXY")
-                            .orElse("")));
+                    .nonProxyHosts(exceptions(listed + exempt));
             if (url.getUserInfo() != null) {
                 String[] login = url.getUserInfo().split(":", 2);
                 proxy.username(login[0]).password(login.length > 1 ? login[1] : "");

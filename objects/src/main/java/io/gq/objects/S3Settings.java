@@ -15,7 +15,7 @@ import software.amazon.awssdk.regions.Region;
  *
  * @param pathStyle whether the bucket is a part of the path instead of the host name
  * @param trust empty for Java's CAs
- * @param proxy empty unless the endpoint has TLS and {@code HTTPS_PROXY} is set
+ * @param proxy empty unless the endpoint has TLS and {@code HTTPS_PROXY} is usable
  */
 record S3Settings(
         Optional<URI> endpoint,
@@ -45,7 +45,7 @@ record S3Settings(
                 });
         boolean pathStyle = isPathStyle(caller.spell("addressing"), options.addressing(), bucket, endpoint);
         boolean tls = endpoint.map(uri -> uri.getScheme().equals("https")).orElse(true);
-        Optional<ProxyConfiguration> proxy = tls ? HttpsProxy.of(environment) : Optional.empty();
+        Optional<ProxyConfiguration> proxy = tls ? HttpsProxy.of(environment, endpoint) : Optional.empty();
         return new S3Settings(
                 endpoint, Region.of(region), pathStyle, trust, proxy, S3Uploads.of(options, caller), caller);
     }

@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.objects.LoopbackServer.Request;
 import io.gq.objects.LoopbackServer.Response;
 import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ServerSocketFactory;
 import org.junit.jupiter.api.Test;
@@ -98,7 +101,8 @@ class S3RequestsTest {
         "corpxinvalid, false"
     })
     void shouldExemptTheDomainsInNoProxy(String host, boolean direct) {
-        ProxyConfiguration proxy = HttpsProxy.of(
+        ProxyConfiguration proxy = proxy(
+                        "https://store.invalid",
                         Map.of("https_proxy", "ann:a%3Ab@proxy.invalid:3128", "NO_PROXY", "Corp.invalid, .b-c.invalid"))
                 .orElseThrow();
 
@@ -107,10 +111,32 @@ class S3RequestsTest {
                 .containsExactly("proxy.invalid", "ann", "a:b");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "https://10.96.0.7:9000, 10.96.0.0/12, true",
+        "https://10.112.0.7:9000, 10.96.0.0/12, false",
+        "https://minio.invalid:9000, minio.invalid:9000, true",
+        "https://minio.invalid:9000, minio.invalid:443, false"
+    })
+    void shouldExemptAnEndpointByItsNetworkOrPort(URI endpoint, String exceptions, boolean direct) {
+        ProxyConfiguration proxy = proxy(
+                        endpoint.toString(), Map.of("HTTPS_PROXY", "proxy.invalid", "NO_PROXY", exceptions))
+                .orElseThrow();
+
+        assertThat(proxy.nonProxyHosts().stream().anyMatch(endpoint.getHost()::matches))
+                .isEqualTo(direct);
+    }
+
     @Test
     void shouldRejectAnInvalidProxyWithoutShowingIt() {
-        assertThatThrownBy(() -> HttpsProxy.of(Map.of("HTTPS_PROXY", "socks5://ann:secret@proxy.invalid")))
+        assertThatThrownBy(() -> proxy("https://store.invalid", Map.of("HTTPS_PROXY", "socks5://ann:secret@proxy.invalid")))
                 .hasMessageContaining("HTTPS_PROXY")
                 .hasMessageNotContaining("secret");
+    }
+
+    private static Optional<ProxyConfiguration> proxy(String endpoint, Map<String, String> environment) {
+        S3Options options = new S3Options(endpoint, "", "", "", "", false, "", "", "");
+        S3Caller caller = new S3Caller("test", option -> option, 1, Duration.ofSeconds(1), Duration.ofSeconds(1));
+        return S3Settings.of(options, "bucket", caller, environment).proxy();
     }
 }
