@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 
 /** What servers, bucket policies and proxies demand of a request. */
@@ -127,11 +128,10 @@ class S3RequestsTest {
                 .isEqualTo(direct);
     }
 
-    @Test
-    void shouldRejectAnInvalidProxyWithoutShowingIt() {
-        assertThatThrownBy(() -> proxy("https://store.invalid", Map.of("HTTPS_PROXY", "socks5://ann:secret@proxy.invalid")))
-                .hasMessageContaining("HTTPS_PROXY")
-                .hasMessageNotContaining("secret");
+    @ParameterizedTest
+    @ValueSource(strings = {"socks5://proxy.invalid:1080", "a proxy"})
+    void shouldIgnoreAnUnusableProxy(String url) {
+        assertThat(proxy("https://store.invalid", Map.of("HTTPS_PROXY", url))).isEmpty();
     }
 
     private static Optional<ProxyConfiguration> proxy(String endpoint, Map<String, String> environment) {
