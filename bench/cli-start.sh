@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares the CPU time of short commands with that of the last release.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/../scripts/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../tools/lib.sh"
 
 usage() {
   cat <<'U'

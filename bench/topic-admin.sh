@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Times Kafka's admin requests for many topics. The requests are in tests/kafka/admin_times.py.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/../scripts/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../tools/lib.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/../tests/kafka/harness.sh"
 
 usage() {

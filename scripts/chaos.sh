@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
 # Hurts a cluster of its own by a seeded schedule and judges what its clients were told. See docs/internals/testing.md.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-. "$(dirname "${BASH_SOURCE[0]}")/tool-cache.sh"
-. "$(dirname "${BASH_SOURCE[0]}")/s3-server.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../tools/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../tools/s3-server.sh"
 
 usage() {
   cat <<'U'

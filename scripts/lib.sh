@@ -18,9 +18,6 @@ if [ ! -w "$GQ_DATA" ] && { [ -e "$GQ_DATA" ] || [ ! -w "$GQ_ROOT" ]; }; then GQ
 export GQ_PROFILE='' GQ_PROFILES_FILE=/dev/null
 GQ_LINES=40
 ARCHIVING_OFFSET=900
-# The last release: what a running cluster is upgraded from.
-# shellcheck disable=SC2034  # used by upgrade-test.sh
-GQ_RELEASED=3e45dd69c34010b4439225c65bd16162c6811d43
 
 say() { printf '%s\n' "$*" >&2; }
 
@@ -218,34 +215,6 @@ build_missing() {
   if [ -n "$newer" ]; then
     say "note: ${newer#"$GQ_ROOT"/} is newer than the build; rebuild with mvn -q -DskipTests package"
   fi
-}
-
-# Installs the tools of package.json, unless they are current.
-install_node_modules() {
-  command -v npm > /dev/null || fail "npm is not on the PATH; install Node.js 20 or newer"
-  cmp -s "$GQ_ROOT/package-lock.json" "$GQ_ROOT/node_modules/.installed" ||
-    (cd "$GQ_ROOT" && npm ci --ignore-scripts --no-audit --no-fund && cp package-lock.json node_modules/.installed)
-}
-
-# build_of <commit> <folder>: prints where the project as of that commit lies, built; a folder a commit, and what is there is used.
-# Fetches the commit where the clone is shallow.
-build_of() {
-  local commit project
-  commit=$(git -C "$GQ_ROOT" rev-parse -q --verify "$1^{commit}") || {
-    git -C "$GQ_ROOT" fetch -q --depth 1 origin "$1" ||
-      fail "commit $1 is not in this clone and could not be fetched from origin"
-    commit=$(git -C "$GQ_ROOT" rev-parse FETCH_HEAD)
-  }
-  project=$(absolute "$2")/$commit
-  if [ ! -e "$project/built" ]; then
-    say "building $commit ..."
-    rm -rf "$project"
-    mkdir -p "$project"
-    git -C "$GQ_ROOT" archive "$commit" | tar -x -C "$project"
-    (cd "$project" && mvn -q -B -DskipTests -Dquick -pl broker,cli,bench/load -am package >&2) || fail "the build of $commit failed"
-    touch "$project/built"
-  fi
-  echo "$project"
 }
 
 # archive_classes: creates the CLI's class archive beside its jars, for all users, unless it exists. Its failure is no failure of the cluster.

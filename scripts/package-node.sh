@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the npm package of integrations/node.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../tools/lib.sh"
 case ${1:-} in
   '') ;;
   -h | --help) printf 'usage: package-node.sh\n\nBuilds the npm package gq-jobs and prints the path of its tarball. Needs Node.js 20.\n'; exit 0 ;;

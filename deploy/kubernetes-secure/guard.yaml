@@ -1,4 +1,4 @@
-# Generated from deploy/helm/gq by scripts/generate-manifests.sh.
+# Generated from deploy/helm/gq by tools/generate-manifests.sh.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

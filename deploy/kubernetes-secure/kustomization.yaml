@@ -1,4 +1,4 @@
-# Generated from deploy/helm/gq by scripts/generate-manifests.sh.
+# Generated from deploy/helm/gq by tools/generate-manifests.sh.
 # Three brokers in enforced mode, with TLS on every listener:   kubectl apply -k deploy/kubernetes-secure
 # Create the secrets gq-tls and gq-admin first; see docs/operate/kubernetes.md#without-helm.
 apiVersion: kustomize.config.k8s.io/v1beta1

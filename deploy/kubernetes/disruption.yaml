@@ -1,4 +1,4 @@
-# Generated from deploy/helm/gq by scripts/generate-manifests.sh.
+# Generated from deploy/helm/gq by tools/generate-manifests.sh.
 # Node drains and the guard evict one broker at a time, so that a majority stays available.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,4 +1,4 @@
-# Generated from deploy/helm/gq by scripts/generate-manifests.sh.
+# Generated from deploy/helm/gq by tools/generate-manifests.sh.
 # Three brokers, each with its own volume:   kubectl apply -k deploy/kubernetes
 # Build the image from docker/Dockerfile. Load it into the cluster, or push it to a registry and set newName.
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -1,4 +1,4 @@
-# Generated from deploy/helm/gq by scripts/generate-manifests.sh.
+# Generated from deploy/helm/gq by tools/generate-manifests.sh.
 # Gives each broker a DNS name. Names are published before the pods are ready, because a new cluster needs all brokers to find each other.
 apiVersion: v1
 kind: Service

@@ -1,4 +1,4 @@
-# Each alert has a case in which it fires and a near miss in which it does not. Run scripts/test-monitoring.sh.
+# Each alert has a case in which it fires and a near miss in which it does not. Run tests/monitoring/check.sh.
 rule_files: [alerts.yaml]
 evaluation_interval: 30s
 tests:

@@ -1,4 +1,4 @@
-// Compiles only while the responses of openapi.yaml have the fields that src/wire.ts expects. scripts/lint-js.sh checks it.
+// Compiles only while the responses of openapi.yaml have the fields that src/wire.ts expects. tools/lint-js.sh checks it.
 
 import type { components } from '../../console/target/openapi.js';
 import type * as wire from './src/wire.js';

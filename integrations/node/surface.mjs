@@ -1,5 +1,5 @@
 // Prints what a program may rely on in the package whose sources are in the given folder, one fact per line, for
-// scripts/check-released.sh.
+// tools/lint-released.sh.
 
 import { join, resolve } from 'node:path';
 import ts from 'typescript';

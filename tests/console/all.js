@@ -1,4 +1,4 @@
-// The entry point of scripts/test-console.sh. The suites share one cluster and one browser, and run in this order.
+// The entry point of tests/console/check.sh. The suites share one cluster and one browser, and run in this order.
 import { after, describe } from 'node:test';
 import { closeBrowser } from './support/browser.js';
 import { seed } from './support/seed.js';

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>gq-tests-fuzz</artifactId>
   <name>gq-tests-fuzz</name>
-  <description>Fuzz targets of every decoder, and the corpus they are replayed with; scripts/fuzz.sh looks for more</description>
+  <description>Fuzz targets of every decoder, and the corpus they are replayed with; tools/fuzz.sh looks for more</description>
   <dependencyManagement>
     <dependencies>
       <!-- jazzer-junit names the oldest it works with -->

@@ -1,6 +1,5 @@
 # shellcheck shell=bash
-# Shared by the scripts that test Kafka clients; to be sourced after scripts/lib.sh.
-. "$(dirname "${BASH_SOURCE[0]}")/../../scripts/tool-cache.sh"
+# Shared by the scripts that test Kafka clients; to be sourced after tools/lib.sh.
 . "$(dirname "${BASH_SOURCE[0]}")/../../bin/java-home.sh"
 
 SOURCES=$GQ_ROOT/tests/kafka

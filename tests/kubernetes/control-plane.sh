@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A Kubernetes control plane on loopback, with six nodes in three zones; sourced by kubernetes-check.sh.
+# A Kubernetes control plane on loopback, with six nodes in three zones; sourced by tests/kubernetes/check.sh.
 
 # Prints four free ports. They are below the ephemeral range, so that no outgoing connection takes one before it is bound.
 free_ports() {

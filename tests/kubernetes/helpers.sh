@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the parts of kubernetes-check.sh share. They work in one namespace at a time, $NAMESPACE.
+# What the parts of tests/kubernetes/check.sh share. They work in one namespace at a time, $NAMESPACE.
 
 CHART=$GQ_ROOT/deploy/helm/gq
 # shellcheck disable=SC2034  # used by the parts

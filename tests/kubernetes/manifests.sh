@@ -133,7 +133,7 @@ check_server_side() {
 check_manifests() {
   local folder folders=(kubernetes-secure)
   $SHORT || folders+=(kubernetes)
-  "$GQ_ROOT/scripts/generate-manifests.sh" --check
+  "$GQ_ROOT/tools/generate-manifests.sh" --check
   prepare_manifests
   for folder in "${folders[@]}"; do
     enter "$folder"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Builds and runs the programs in clients/ for scripts/oidc-check.sh, which sources this file in its work folder.
+# Builds and runs the programs in clients/ for tests/oidc/check.sh, which sources this file in its work folder.
 
 CLIENT_SOURCES=$GQ_ROOT/tests/oidc/clients
 RECORD_CLIENTS=(kafka-java confluent-kafka kafkajs sdk-records records-control)

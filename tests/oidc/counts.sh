@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Counts what the clients of scripts/oidc-check.sh have reported; clients/README.md describes their lines.
+# Counts what the clients of tests/oidc/check.sh have reported; clients/README.md describes their lines.
 
 declare -A FIRST_EPOCHS
 

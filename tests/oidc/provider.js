@@ -1,4 +1,4 @@
-// Runs oidc-provider on loopback for scripts/oidc-check.sh, and prints "issued CLIENT KEY-ID" for each token.
+// Runs oidc-provider on loopback for tests/oidc/check.sh, and prints "issued CLIENT KEY-ID" for each token.
 // usage: provider.js PORT LIFETIME-SECONDS CLIENT...    SIGHUP rotates the signing key.
 import { generateKeyPairSync } from 'node:crypto';
 import { createServer } from 'node:http';

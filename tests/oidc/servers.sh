@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The identity provider and the enforced TLS cluster of scripts/oidc-check.sh, which sources this file in its work folder.
+# The identity provider and the enforced TLS cluster of tests/oidc/check.sh, which sources this file in its work folder.
 
 # start_provider <lifetime of its tokens in seconds> <client>...
 start_provider() {

@@ -19,7 +19,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- what scripts/simulate.sh puts on the class path -->
+        <!-- what tools/simulate.sh puts on the class path -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -2,8 +2,7 @@
 # Compares the package gq-jobs with BullMQ, both on servers that sync every write.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-. "$here/../../../scripts/lib.sh"
-. "$GQ_ROOT/scripts/tool-cache.sh"
+. "$here/../../../tools/lib.sh"
 
 usage() {
   cat <<'U'

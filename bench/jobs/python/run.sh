@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # Compares the Python package with Celery on a Redis that syncs every write.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/../../../scripts/lib.sh"
-. "$GQ_ROOT/scripts/tool-cache.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../../../tools/lib.sh"
 
 usage() {
   cat <<'U'

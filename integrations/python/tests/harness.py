@@ -1,4 +1,4 @@
-"""Real brokers and workers for the tests. scripts/test-python.sh sets the variables that they need."""
+"""Real brokers and workers for the tests. integrations/python/check.sh sets the variables that they need."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An identity provider that a test can stop, stall and count. scripts/oidc-check.sh uses a real one."""
+"""An identity provider that a test can stop, stall and count. tests/oidc/check.sh uses a real one."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Prints what a program may rely on in the package gq, one fact per line, for scripts/check-released.sh."""
+"""Prints what a program may rely on in the package gq, one fact per line, for tools/lint-released.sh."""
 
 from __future__ import annotations
 

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { apiAt } from '#console/lib/api.js';
 
 const { CONSOLE_HOME, CONSOLE_DIR, CONSOLE_PORT_OFFSET } = process.env;
-if (!CONSOLE_HOME || !CONSOLE_DIR) throw new Error('Run these tests with scripts/test-console.sh.');
+if (!CONSOLE_HOME || !CONSOLE_DIR) throw new Error('Run these tests with tests/console/check.sh.');
 
 export const HOME = CONSOLE_HOME;
 export const DIR = CONSOLE_DIR;

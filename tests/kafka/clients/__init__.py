@@ -1,1 +1,1 @@
-"""The checks of scripts/kafka-clients.sh."""
+"""The checks of tests/kafka/check-clients.sh."""

@@ -1,4 +1,4 @@
-"""Runs the selected checks and prints the tables. Started by scripts/kafka-clients.sh."""
+"""Runs the selected checks and prints the tables. Started by tests/kafka/check-clients.sh."""
 
 import argparse
 import sys

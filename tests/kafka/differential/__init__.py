@@ -1,1 +1,1 @@
-"""The scenarios and the comparison of scripts/kafka-differential.sh."""
+"""The scenarios and the comparison of tests/kafka/check-differential.sh."""

@@ -1,4 +1,4 @@
-"""Runs the scenarios against both brokers and reports the differences. Started by scripts/kafka-differential.sh."""
+"""Runs the scenarios against both brokers and reports the differences. Started by tests/kafka/check-differential.sh."""
 
 import argparse
 import sys
@@ -82,7 +82,7 @@ class Run:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="kafka-differential.sh", usage=argparse.SUPPRESS)
+    parser = argparse.ArgumentParser(prog="tests/kafka/check-differential.sh", usage=argparse.SUPPRESS)
     for option in (
         "--root",
         "--kafka-jars",

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Not a part of the build: scripts/kafka-migration.sh downloads the plugin with which Kafka's own tests tier topics to a directory. -->
+<!-- Not a part of the build: tests/kafka/check-migration.sh downloads the plugin with which Kafka's own tests tier topics to a directory. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.gq</groupId>

@@ -1,4 +1,4 @@
-"""Runs the scenarios of scripts/kafka-migration.sh."""
+"""Runs the scenarios of tests/kafka/check-migration.sh."""
 
 import argparse
 import signal

@@ -1,4 +1,4 @@
-"""Runs the faults and prints how long each consumer stalled. Started by scripts/kafka-zones.sh."""
+"""Runs the faults and prints how long each consumer stalled. Started by tests/kafka/check-zones.sh."""
 
 import argparse
 import os

@@ -1,4 +1,4 @@
-// An identity provider that a test can stop, stall and count. scripts/oidc-check.sh uses a real one.
+// An identity provider that a test can stop, stall and count. tests/oidc/check.sh uses a real one.
 import { generateKeyPairSync, randomUUID, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

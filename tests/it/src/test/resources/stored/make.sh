@@ -3,7 +3,7 @@
 # the commit's name. Beside the directory it holds what the release read from each topic, a line a record: partition, offset, key, value.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-. "$here/../../../../../../scripts/lib.sh"
+. "$here/../../../../../../tools/lib.sh"
 
 COMMIT=${1:-$GQ_RELEASED}
 OLD=$(build_of "$COMMIT" "${2:-$GQ_ROOT/target/released}")

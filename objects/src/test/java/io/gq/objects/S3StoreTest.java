@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Needs the S3 server that {@code scripts/backup-check.sh} starts on loopback. */
+/** Needs the S3 server that {@code tests/backup/check.sh} starts on loopback. */
 @EnabledIfSystemProperty(named = "gq.s3.port", matches = "\\d+")
 class S3StoreTest extends ObjectStoreContract {
 

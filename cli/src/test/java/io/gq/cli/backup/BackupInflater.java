@@ -22,7 +22,7 @@ import java.util.List;
 
 /**
  * Rewrites the first restore point in a directory with an object for each batch, so that a few megabytes have as many objects as
- * terabytes would. {@code scripts/backup-memory.sh} runs it.
+ * terabytes would. {@code tests/backup/check-memory.sh} runs it.
  */
 public final class BackupInflater {
 

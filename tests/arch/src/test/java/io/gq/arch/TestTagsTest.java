@@ -67,7 +67,7 @@ class TestTagsTest {
 
     private static List<String> longTestsOf(int part) throws IOException {
         Process script = new ProcessBuilder(
-                        Words.ROOT.resolve("scripts/long-tests.sh").toString(),
+                        Words.ROOT.resolve("tests/it/check-long.sh").toString(),
                         "--list",
                         "--part",
                         Integer.toString(part))

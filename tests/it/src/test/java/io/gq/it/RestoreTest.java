@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backs up a cluster with every kind of state, and restores it into another. {@code scripts/backup-check.sh} adds S3 and kills. */
+/** Backs up a cluster with every kind of state, and restores it into another. {@code tests/backup/check.sh} adds S3 and kills. */
 @Tag("node")
 @Order(1)
 @Timeout(120)

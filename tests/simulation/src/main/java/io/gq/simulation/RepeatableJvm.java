@@ -17,7 +17,7 @@ final class RepeatableJvm {
     static void require() {
         if (System.identityHashCode(new Object()) != 1) {
             throw new IllegalStateException(
-                    "Start the JVM with @tests/simulation/jvm.options, as scripts/simulate.sh does.");
+                    "Start the JVM with @tests/simulation/jvm.options, as tools/simulate.sh does.");
         }
         try {
             Class<?> collections = Class.forName("java.util.ImmutableCollections");

@@ -167,7 +167,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private void report(Plan plan, Throwable failure) {
         failure.printStackTrace(System.out);
-        System.out.println("Replay it with: scripts/simulate.sh --seed " + plan.seed() + option("--only", only)
+        System.out.println("Replay it with: tools/simulate.sh --seed " + plan.seed() + option("--only", only)
                 + option("--faults", faults)
                 + (pace == null ? "" : " --clients " + pace.name().toLowerCase(Locale.ROOT))
                 + (tiered == null ? "" : " --tiered " + tiered) + " --trace");

@@ -1,4 +1,4 @@
-/** Runs a cluster of real brokers in one process, from a seed. Started by {@code scripts/simulate.sh}. */
+/** Runs a cluster of real brokers in one process, from a seed. Started by {@code tools/simulate.sh}. */
 @NullMarked
 package io.gq.simulation;
 

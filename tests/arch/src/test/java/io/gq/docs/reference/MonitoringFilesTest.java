@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The dashboards and alert rules match a real broker and the runbook. scripts/test-monitoring.sh evaluates the rules. */
+/** The dashboards and alert rules match a real broker and the runbook. tests/monitoring/check.sh evaluates the rules. */
 class MonitoringFilesTest {
 
     private static final Pattern SELECTOR = Pattern.compile("\\{[^}]*}");

@@ -35,7 +35,7 @@ class ReferenceTest {
             Files.writeString(page, generated);
         }
         assertThat(page)
-                .as("docs/reference/%s is stale; run scripts/generate-reference.sh", name)
+                .as("docs/reference/%s is stale; run tools/generate-reference.sh", name)
                 .usingCharset(StandardCharsets.UTF_8)
                 .hasContent(generated);
     }

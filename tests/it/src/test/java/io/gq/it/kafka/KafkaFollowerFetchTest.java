@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Broker 1 leads in rack a, and broker 3 follows in rack c. Broker 2, in rack b, has follower reads turned off, so its heartbeats are
- * those of the previous release. scripts/kafka-zones.sh has the faults under running consumers.
+ * those of the previous release. tests/kafka/check-zones.sh has the faults under running consumers.
  */
 @Tag("cluster")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Mirrors from one broker to another. {@code scripts/kafka-migration.sh} adds real Kafka and kills. */
+/** Mirrors from one broker to another. {@code tests/kafka/check-migration.sh} adds real Kafka and kills. */
 @Tag("node")
 class MirrorTest {
 

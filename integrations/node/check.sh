@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# Tests the npm package as users install it, against real brokers.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/../../tools/lib.sh"
+
+usage() {
+  cat <<'U'
+usage: integrations/node/check.sh [--port-offset P] [--only NAME]...
+
+Builds the npm package, installs it in a temporary folder, compiles the tests against its declarations and runs them. Then follows
+the tutorial. Each test file starts its own brokers. Needs Node.js 20, OpenSSL and the npm registry, and builds gq if necessary.
+
+  --port-offset P   Add P to the brokers' ports (default: 4400).
+  --only NAME       Run only this part: tutorial, or a file of integrations/node/test without .test.ts. May be repeated.
+U
+}
+
+offset=4400 parts=()
+while [ $# -gt 0 ]; do
+  case $1 in
+    --port-offset) offset=${2:-}; whole_number "$1" "$offset" 0 45000; shift 2 ;;
+    --only)
+      [ "${2:-}" = tutorial ] || [ -f "$GQ_ROOT/integrations/node/test/${2:-}.test.ts" ] || usage_error "--only: ${2:-''} is not a part"
+      parts+=("$2"); shift 2 ;;
+    -h | --help) usage; exit 0 ;;
+    *) usage_error "$1: unknown option" ;;
+  esac
+done
+if [ ${#parts[@]} -eq 0 ]; then
+  for file in "$GQ_ROOT"/integrations/node/test/*.test.ts; do parts+=("$(basename "$file" .test.ts)"); done
+  parts+=(tutorial)
+fi
+
+build_missing
+tarball=$("$GQ_ROOT/scripts/package-node.sh")
+work=$(mktemp -d) tests=
+trap '[ -z "$tests" ] || kill -KILL -- "-$tests" 2> /dev/null || true
+  [ ! -d "$work/cluster" ] || "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$work/cluster" > /dev/null 2>&1 || true
+  rm -rf "$work"' EXIT
+unset GQ_HTTP_URL GQ_BOOTSTRAP GQ_TOKEN GQ_TOKEN_FILE GQ_TLS_CA
+export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=false
+
+cp -R "$GQ_ROOT/integrations/node/test/." "$work"
+cd "$work"
+npm install --silent "$tarball"
+"$GQ_ROOT/node_modules/.bin/tsc" --typeRoots "$GQ_ROOT/node_modules/@types"
+
+for part in "${parts[@]}"; do
+  if [ "$part" = tutorial ]; then
+    "$GQ_ROOT/tests/manual/run-tutorial.sh" "$GQ_ROOT/docs/tutorials/jobs-node.md" "$offset"
+    continue
+  fi
+  set -m # gives the tests a process group, so that no broker or worker outlives a test that hangs
+  GQ_HOME=$GQ_ROOT PORT_OFFSET=$offset timeout --foreground 300 node --enable-source-maps --test-reporter=spec "$part.test.js" < /dev/null &
+  tests=$!
+  set +m
+  wait "$tests" || fail "$part.test.ts failed"
+  tests=
+done

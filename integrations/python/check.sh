@@ -1,0 +1,70 @@
+#!/usr/bin/env bash
+# Tests the Python package as a user gets it: built as a wheel, installed outside the clone, and run against real brokers.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/../../tools/lib.sh"
+
+usage() {
+  cat <<'U'
+usage: integrations/python/check.sh [--port-offset P] [--python FILE] [-- PYTEST_OPTION...]
+
+Builds the wheel of integrations/python, installs it in a temporary environment, and runs its tests and its tutorial against
+temporary brokers. The first run installs Python and the package's dependencies with micromamba. Needs OpenSSL.
+
+  --port-offset P   Add P to every port (default: 5000).
+  --python FILE     Run the tests with this interpreter, which must have aiohttp, pip and pytest.
+  PYTEST_OPTION     Passed to pytest, such as -k drain. The tutorial is then skipped.
+U
+}
+
+offset=5000 python=
+while [ $# -gt 0 ]; do
+  case $1 in
+    --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; offset=$2; shift 2 ;;
+    --python) [ $# -ge 2 ] || usage_error "$1 needs a value"; python=$2; shift 2 ;;
+    --) shift; break ;;
+    -h | --help) usage; exit 0 ;;
+    *) usage_error "$1: unknown option" ;;
+  esac
+done
+whole_number --port-offset "$offset" 0 44000
+require openssl
+tools=$(python_environment)/bin
+build_missing
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# The dependencies come from conda-forge, so pip needs no index. It reads the last variable inverted: 0 turns isolation off.
+export PIP_NO_INDEX=1 PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_BUILD_ISOLATION=0 PYTHONDONTWRITEBYTECODE=1
+unset GQ_HTTP_URL GQ_TOKEN GQ_TOKEN_FILE GQ_TLS_CA GQ_TLS_CERT GQ_TLS_KEY GQ_USER GQ_PASSWORD_FILE
+new_environment() { "$1" -m venv --system-site-packages --without-pip "$work/$2"; }
+
+"$tools/python" -m pip wheel --quiet --no-deps --wheel-dir "$work" "$GQ_ROOT/integrations/python"
+new_environment "${python:-$tools/python}" tests
+"$work/tests/bin/python" -m pip install --quiet "$work"/*.whl
+cd "$work"
+tests=$GQ_ROOT/integrations/python/tests
+
+# run_pytest <name of its folder> <option>...
+run_pytest() {
+  PATH=$work/tests/bin:$PATH TEST_CLONE=$GQ_ROOT TEST_PORT_OFFSET=$offset TEST_MYPY=$tools/mypy \
+    python -m pytest -p no:cacheprovider --basetemp "$work/$1" "${@:2}"
+}
+
+run_tutorial() {
+  new_environment "$tools/python" tutorial
+  PATH=$work/tutorial/bin:$PATH "$GQ_ROOT/tests/manual/run-tutorial.sh" "$GQ_ROOT/docs/tutorials/jobs-python.md" $((offset + 30))
+}
+
+if [ $# -gt 0 ]; then
+  run_pytest selected "$tests" "$@"
+  exit
+fi
+# Most tests wait more than they compute, so those that start their own brokers run beside the others.
+own=("$tests"/test_{cluster,security,tokens}.py)
+run_pytest shared "$tests" "${own[@]/#/--ignore=}" > shared.log 2>&1 &
+shared=$! status=0
+run_pytest own "${own[@]}" || status=1
+run_tutorial || status=1
+wait "$shared" || status=1
+cat shared.log
+exit "$status"

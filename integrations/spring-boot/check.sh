@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# Follows the Spring Boot tutorial as it is written, with gq's artifacts in a temporary Maven repository.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/../../tools/lib.sh"
+
+usage() {
+  cat <<'U'
+usage: integrations/spring-boot/check.sh [--port-offset N]
+
+Runs docs/tutorials/jobs-spring.md in a project outside this clone, against a temporary broker. gq's artifacts are installed in a
+temporary Maven repository, which shares all other libraries with yours.
+
+  --port-offset N   Added to the broker's ports (default: 7000).
+U
+}
+
+offset=7000
+while [ $# -gt 0 ]; do
+  case $1 in
+    --port-offset) offset=${2:-}; whole_number --port-offset "$offset" 0 45000; shift 2 ;;
+    -h | --help) usage; exit 0 ;;
+    *) usage_error "$1: unknown option" ;;
+  esac
+done
+command -v mvn > /dev/null || fail "mvn is not on the PATH; install Maven"
+build_missing
+
+# The repository that Maven uses, after its settings and the environment.
+local_repository() {
+  mvn -X -o -f "$GQ_ROOT/bom" validate | sed -n 's/.*Using local repository at //p'
+}
+
+# link_all_but <name> <from> <to>
+link_all_but() {
+  local entry
+  mkdir "$3"
+  for entry in "$2"/*; do
+    if [ -e "$entry" ] && [ "${entry##*/}" != "$1" ]; then ln -s "$entry" "$3"; fi
+  done
+}
+
+own=$(local_repository)
+[ -d "$own" ] || fail "cannot find the local Maven repository"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+# Whole folders are linked, so that the libraries which the tutorial downloads are kept for the next run.
+link_all_but io "$own" "$work/repository"
+link_all_but gq "$own/io" "$work/repository/io"
+# The libraries have other paths in this repository, for which Maven would compile every module again.
+export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.repo.local=$work/repository -Dmaven.compiler.useIncrementalCompilation=false"
+[ "$(local_repository)" = "$work/repository" ] || fail "Maven ignores the repository in MAVEN_OPTS; check ~/.mavenrc and MAVEN_ARGS"
+
+"$GQ_ROOT/tests/manual/run-tutorial.sh" "$GQ_ROOT/docs/tutorials/jobs-spring.md" "$offset"

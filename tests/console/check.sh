@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# Tests the web console in Chromium against three brokers from the release archive.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/../../tools/lib.sh"
+
+usage() {
+  cat <<'U'
+usage: tests/console/check.sh [--home DIR] [--port-offset P] [--only PATTERN] [--screenshots DIR]
+
+Unpacks the release archive, starts a temporary cluster from it and runs the browser tests in tests/console.
+Needs Linux namespaces, Node.js 20 and Chromium, either on the PATH or named by the environment variable CHROMIUM.
+
+  --home DIR          Test this installation or built clone instead of the archive.
+  --port-offset P     Add P to every port (default: 5000).
+  --only PATTERN      Run only the tests whose names match this regular expression.
+  --screenshots DIR   Save every screen in light and dark, wide and narrow.
+U
+}
+
+home="" offset=5000 only=. screenshots=""
+while [ $# -gt 0 ]; do
+  case $1 in
+    --home | --port-offset | --only | --screenshots) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
+  esac
+  case $1 in
+    --home) home=$(absolute "$2"); shift 2 ;;
+    --port-offset) offset=$2; shift 2 ;;
+    --only) only=$2; shift 2 ;;
+    --screenshots) screenshots=$(absolute "$2"); shift 2 ;;
+    -h | --help) usage; exit 0 ;;
+    *) usage_error "$1: unknown option" ;;
+  esac
+done
+whole_number --port-offset "$offset" 0 40000
+CHROMIUM=$(command -v "${CHROMIUM:-chromium}") || fail "Chromium was not found; install the package chromium, or set CHROMIUM"
+export CHROMIUM
+install_node_modules
+
+work=$(mktemp -d "${TMPDIR:-/tmp}/gq-console.XXXXXX")
+# shellcheck disable=SC2317  # called by the trap
+cleanup() {
+  local status=$?
+  "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$work" --timeout 0 > /dev/null 2>&1 || true
+  if [ "$status" -eq 0 ]; then rm -rf "$work"; else say "FAILED; broker logs and screenshots of the failures are in $work/logs"; fi
+}
+trap cleanup EXIT
+trap 'exit 1' INT TERM
+
+if [ -z "$home" ]; then
+  "$GQ_ROOT/scripts/package.sh" > /dev/null
+  home=$(absolute "$work/unpacked gq")
+  tar -xzf "$GQ_ROOT"/dist/target/gq-*.tar.gz -C "$home" --strip-components 1
+fi
+# Leaders stay where the tests move them. -Xshare skips the class archive, which does not pay off for one start.
+export GQ_BALANCE_ENABLED=false GQ_GROUPS_SHARDS=2
+mkdir "$work/objects"
+GQ_TIERING_LOCATION=$work/objects GQ_STORAGE_CLEANUP_INTERVAL=2s GQ_JAVA_OPTS=-Xshare:auto \
+  "$home/scripts/start-cluster.sh" --dir "$work" --port-offset "$offset"
+
+CONSOLE_HOME=$home CONSOLE_DIR=$work CONSOLE_PORT_OFFSET=$offset CONSOLE_SCREENSHOTS=$screenshots \
+  node --test-reporter=spec --test-name-pattern="$only" "$GQ_ROOT/tests/console/all.js"

@@ -1,0 +1,84 @@
+#!/usr/bin/env bash
+# Tests the Helm chart and the manifests against a Kubernetes control plane on loopback.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/../../tools/lib.sh"
+
+usage() {
+  cat <<'U'
+usage: tests/kubernetes/check.sh [--short] [--port-offset N] [PART...]
+
+Installs, upgrades and scales gq against a real etcd, API server, controller manager and scheduler, with a kubeconfig of its own.
+No kubelet and no container runs: a stand-in starts the pods' commands as processes. Needs Linux, jq, curl, OpenSSL and Python 3.10.
+The first run installs the other tools with micromamba.
+
+Parts (default: all, or with --short the first three):
+  manifests      The faults of the 0.3.0 manifests, and the upgrade to today's.
+  chart          Every mode of the chart, with simulated brokers.
+  gateway        Real brokers behind a gateway: restart, scaling and rollback under load.
+  loadBalancer   Real brokers behind load balancers: restart and scaling under load, with the chart's default waits.
+  nodePort       Real brokers behind node ports: restart and scaling under load.
+  operations     Real brokers: invalid settings and a rollback under load, a backup, a new certificate and a new CA.
+  releasedChart  Real brokers upgrade from the chart of 0.4.0, beside an application of the same name.
+  growth         A single real broker grows to three.
+  overlay        Real brokers from deploy/kubernetes-secure, scaled with kubectl.
+  upgrade        Real brokers of 0.3.0 upgrade and roll back under load. The first run builds that version with Maven.
+  serviceAccount A service account logs in to a real broker with a token from the API server.
+  health         The image's health check, with TLS.
+
+  --short           Leave out the slower steps.
+  --port-offset N   Add this to the brokers' ports (default: 8300).
+U
+}
+
+SHORT=false OFFSET=8300 parts=()
+while [ $# -gt 0 ]; do
+  case $1 in
+    --short) SHORT=true; shift ;;
+    --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
+    manifests | chart | gateway | loadBalancer | nodePort | operations | releasedChart | growth | overlay | upgrade | serviceAccount | health) parts+=("$1"); shift ;;
+    -h | --help) usage; exit 0 ;;
+    *) usage_error "$1: unknown option or part" ;;
+  esac
+done
+whole_number --port-offset "$OFFSET" 600 10000
+if [ ${#parts[@]} -eq 0 ]; then
+  parts=(manifests chart gateway)
+  $SHORT || parts+=(loadBalancer nodePort operations releasedChart growth overlay upgrade serviceAccount health)
+fi
+
+# shellcheck source=../../bin/java-home.sh
+. "$GQ_ROOT/bin/java-home.sh"
+# shellcheck source=helpers.sh
+. "$GQ_ROOT/tests/kubernetes/helpers.sh"
+# shellcheck source=control-plane.sh
+. "$GQ_ROOT/tests/kubernetes/control-plane.sh"
+# shellcheck source=manifests.sh
+. "$GQ_ROOT/tests/kubernetes/manifests.sh"
+# shellcheck source=chart.sh
+. "$GQ_ROOT/tests/kubernetes/chart.sh"
+# shellcheck source=brokers.sh
+. "$GQ_ROOT/tests/kubernetes/brokers.sh"
+# shellcheck source=settings.sh
+. "$GQ_ROOT/tests/kubernetes/settings.sh"
+# shellcheck source=health.sh
+. "$GQ_ROOT/tests/kubernetes/health.sh"
+
+for tool in curl jq openssl python3; do require "$tool"; done
+gq_find_java
+build_missing
+ARCHIVING_OFFSET=$((OFFSET + 90)) archive_broker
+PATH=$(kubernetes_tools)/bin:$PATH
+export no_proxy='*' NO_PROXY='*'
+
+WORK=$(mktemp -d)
+mkdir "$WORK/unready" "$WORK/crash" "$WORK/pods"
+logs=$(mktemp -d "$(absolute "$GQ_ROOT/target/kubernetes-check")/run.XXXX")
+say "The logs are in $logs."
+ln -s "$logs" "$WORK/logs"
+trap 'touch "$WORK/stop"; stop_control_plane; rm -rf "$WORK"' EXIT
+trap 'exit 1' INT TERM HUP
+forget_stops
+start_control_plane
+
+for part in "${parts[@]}"; do "check_$part"; done
+say "All checks passed in $SECONDS s."

@@ -1,0 +1,75 @@
+# shellcheck shell=bash
+# What checks, benchmarks and tools need beyond scripts/lib.sh: third-party programs and builds of released versions. To be sourced.
+. "$(dirname "${BASH_SOURCE[0]}")/../scripts/lib.sh"
+
+# The last release: what a running cluster is upgraded from.
+# shellcheck disable=SC2034  # used by tests/upgrade/check.sh
+GQ_RELEASED=3e45dd69c34010b4439225c65bd16162c6811d43
+TOOL_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/gq
+
+# cached <name> <specification file> <installer> [argument ...]: prints the folder of an installation. If it is missing, or the file or
+# the arguments have changed, first calls the installer with the folder, the file and the arguments.
+cached() {
+  local name=$1 file=$2 installer=$3 folder
+  shift 3
+  folder=$TOOL_CACHE/$name-$({ cat "$file"; echo "$*"; } | cksum | cut -d ' ' -f 1)
+  if [ ! -e "$folder/.complete" ]; then
+    say "installing $name into $folder ..."
+    rm -rf "$folder"
+    mkdir -p "$TOOL_CACHE"
+    "$installer" "$folder" "$file" "$@" >&2 || fail "$name could not be installed"
+    touch "$folder/.complete"
+  fi
+  echo "$folder"
+}
+
+require() { command -v "$1" > /dev/null || fail "$1 is not on the PATH; install it and try again"; }
+
+from_conda() {
+  require micromamba
+  micromamba create --yes --override-channels --channel conda-forge --prefix "$1" --file "$2"
+}
+
+from_maven() {
+  require mvn
+  mvn -q -B -f "$2" "${@:3}" dependency:copy-dependencies -DincludeScope=runtime "-DoutputDirectory=$1"
+}
+
+kafka_version() { sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$GQ_ROOT/pom.xml"; }
+
+# Kafka's server, command-line tools and Java client.
+kafka_jars() { cached kafka "$GQ_ROOT/bench/compare/kafka-server.xml" from_maven "-Dkafka.version=$(kafka_version)"; }
+
+# Python with the Kafka clients, Ruff, mypy, and the dependencies of integrations/python.
+python_environment() { cached python "$GQ_ROOT/tools/python-packages.txt" from_conda; }
+
+# Helm, kubectl, yq and a Kubernetes control plane.
+kubernetes_tools() { cached kubernetes "$GQ_ROOT/tools/kubernetes-packages.txt" from_conda; }
+
+# Installs the tools of package.json, unless they are current.
+install_node_modules() {
+  command -v npm > /dev/null || fail "npm is not on the PATH; install Node.js 20 or newer"
+  cmp -s "$GQ_ROOT/package-lock.json" "$GQ_ROOT/node_modules/.installed" ||
+    (cd "$GQ_ROOT" && npm ci --ignore-scripts --no-audit --no-fund && cp package-lock.json node_modules/.installed)
+}
+
+# build_of <commit> <folder>: prints where the project as of that commit lies, built; a folder a commit, and what is there is used.
+# Fetches the commit where the clone is shallow.
+build_of() {
+  local commit project
+  commit=$(git -C "$GQ_ROOT" rev-parse -q --verify "$1^{commit}") || {
+    git -C "$GQ_ROOT" fetch -q --depth 1 origin "$1" ||
+      fail "commit $1 is not in this clone and could not be fetched from origin"
+    commit=$(git -C "$GQ_ROOT" rev-parse FETCH_HEAD)
+  }
+  project=$(absolute "$2")/$commit
+  if [ ! -e "$project/built" ]; then
+    say "building $commit ..."
+    rm -rf "$project"
+    mkdir -p "$project"
+    git -C "$GQ_ROOT" archive "$commit" | tar -x -C "$project"
+    (cd "$project" && mvn -q -B -DskipTests -Dquick -pl broker,cli,bench/load -am package >&2) || fail "the build of $commit failed"
+    touch "$project/built"
+  fi
+  echo "$project"
+}
