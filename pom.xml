@@ -95,7 +95,7 @@
     <test.forks>1</test.forks>
     <!-- For each test and lifecycle method without a @Timeout of its own. -->
     <test.timeout>15 m</test.timeout>
-    <!-- The tags of tests that run only with -Premaining. -->
+    <!-- The tags of tests that run only with -Pbrokers. -->
     <test.slow>(cluster | node) &amp; !smoke</test.slow>
     <excludedGroups>long | (${test.slow})</excludedGroups>
     <test.seeds.full>false</test.seeds.full>
@@ -323,13 +323,22 @@
 
   <profiles>
     <profile>
-      <!-- Exactly what a plain `mvn verify` leaves out, apart from the long tests. -->
-      <id>remaining</id>
+      <!-- The simulations with all their seeds, of which a plain `mvn verify` runs a tenth. -->
+      <id>seeds</id>
       <properties>
-        <groups>simulation | (${test.slow})</groups>
+        <groups>simulation</groups>
         <excludedGroups>long</excludedGroups>
         <test.seeds.full>true</test.seeds.full>
-        <surefire.reportNameSuffix>remaining</surefire.reportNameSuffix>
+        <surefire.reportNameSuffix>seeds</surefire.reportNameSuffix>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests with brokers that a plain `mvn verify` leaves out. Use -T1, so that only one module runs clusters at a time. -->
+      <id>brokers</id>
+      <properties>
+        <groups>${test.slow}</groups>
+        <excludedGroups>long</excludedGroups>
+        <surefire.reportNameSuffix>brokers</surefire.reportNameSuffix>
       </properties>
     </profile>
     <profile>
@@ -343,9 +352,12 @@
     <profile>
       <!-- Formatting, Error Prone and compiler warnings. -->
       <id>checks</id>
-      <build>
+      <properties>
         <!-- The compiler would skip the classes that a build without the checks has left up to date. -->
-        <directory>${project.basedir}/target/checks</directory>
+        <checks.directory>target/checks</checks.directory>
+      </properties>
+      <build>
+        <directory>${project.basedir}/${checks.directory}</directory>
         <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>

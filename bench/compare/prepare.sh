@@ -49,7 +49,6 @@ done
 # Downloads Kafka's server and tools if they are missing. Sets kafka_version and jars.
 gather_kafka() {
   . "$home/tools/lib.sh"
-  . "$home/tools/lib.sh"
   kafka_version=$(kafka_version)
   jars=$(kafka_jars)
 }

@@ -7,12 +7,11 @@ cd "$GQ_ROOT"
 
 usage() {
   cat << 'EOF'
-usage: tests/it/check-long.sh [--part N | --part commit] [--list]
+usage: tests/it/check-long.sh [--part N] [--list]
 
 Runs the long integration tests, which mvn verify skips.
 
   --part N        Run only the Nth test class, counted from 1.
-  --part commit   Run only the test class that the current commit's hash selects, never JobScaleTest. CI does this.
   --list          Print the selected test classes without running them.
 EOF
 }
@@ -28,12 +27,6 @@ while [ $# -gt 0 ]; do
   case $1 in
     --part)
       part=${2:-}
-      if [ "$part" = commit ]; then
-        commit=$(git rev-parse HEAD)
-        part=$((16#${commit:0:7} % ${#classes[@]} + 1))
-        # It outlasts the 1,200 s that .ci/run leaves for its last check.
-        [ "${classes[part - 1]}" != JobScaleTest ] || part=$((part % ${#classes[@]} + 1))
-      fi
       whole_number --part "$part" 1 ${#classes[@]}
       shift
       ;;

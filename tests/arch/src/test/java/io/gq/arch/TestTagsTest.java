@@ -50,7 +50,7 @@ class TestTagsTest {
         assertTagged("@Tag(\"smoke\")", "@SharedCluster(SharedCluster.FAULTY)");
     }
 
-    /** Together, the parts that CI chooses from must be every class with a long test. */
+    /** Together, the parts that tools/run-checks.sh runs must be every class with a long test. */
     @Test
     void shouldOfferEveryLongTestAsAPart() throws IOException {
         List<String> tagged = SOURCES.keySet().stream()

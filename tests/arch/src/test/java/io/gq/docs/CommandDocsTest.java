@@ -38,7 +38,7 @@ class CommandDocsTest {
     }
 
     static Stream<List<String>> scriptCommands() {
-        return commands().filter(words -> words.get(0).startsWith("scripts/"));
+        return commands().filter(words -> words.get(0).matches("scripts/.*|(tools|tests|integrations)/.*\\.sh"));
     }
 
     @ParameterizedTest

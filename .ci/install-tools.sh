@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Installs the Debian packages that the checks need, if any is missing.
+set -euo pipefail
+
+missing=() apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq)
+for tool in buildah:buildah chromium:chromium ip:iproute2 jq:jq kcat:kcat runc:runc shellcheck:shellcheck unzip:unzip; do # command:package
+  command -v "${tool%:*}" > /dev/null || missing+=("${tool#*:}")
+done
+[ ${#missing[@]} -gt 0 ] || ! command -v promtool > /dev/null || exit 0 # downloading promtool needs the package lists too
+[ "$(id -u)" = 0 ] || apt=(sudo "${apt[@]}")
+"${apt[@]}" update
+"${apt[@]}" install --yes --no-install-recommends "${missing[@]}"

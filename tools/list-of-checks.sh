@@ -1,0 +1,63 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2016  # the commands are expanded when they run
+# Every check of the project, in the order in which run-checks.sh runs them: check NAME COMMAND [PROPERTY=VALUE]...
+# A command runs in the project's root, and can keep files in $CHECK_DIR, which survives an interruption.
+#
+#   ci=full|short   CI runs this form. Without --ci, the runner selects every check that CI does not run in full.
+#   short=OPTIONS   What the short form appends to the command, or "none" if the check is too long for --short.
+#   limit=SECONDS   The check is stopped and fails after this time (default: 3600).
+#   needs=A,B       Without these programs, the check is not run.
+#   unable=CODE     This exit code means that the machine cannot run the check.
+#   fails=REGEX     A matching line of output fails the check, whatever its exit code.
+#   shows=REGEX     Matching lines of output appear in the summary, even if the check passes.
+#   logs=FOLDER     Brokers' logs are kept here, although the output does not name it.
+#   beside=next     The next check runs at the same time. Only for checks without a cluster or timers.
+#   role=build      It builds what the others use, so it precedes any selection outside CI, and is never resumed.
+
+# Maven skips the dependants of a module that fails, so failed tests are ignored and found in the output instead. After the first build,
+# only stale files are compiled, and the archives, which have no tests, are left alone.
+again='-Djacoco.skip -Dmaven.test.failure.ignore -Dmaven.compiler.useIncrementalCompilation=false -pl !dist'
+failed_tests='^\[ERROR\] (Tests run:|.*individual test results)'
+unavailable_cells='^\|.*unavailable'
+
+check tools .ci/install-tools.sh ci=full
+check verify 'mvn -B verify' ci=full
+check static tools/lint.sh ci=full beside=next
+check seeds "mvn -B verify -Pseeds $again" ci=full fails="$failed_tests"
+check alerts 'tests/monitoring/check.sh --install' ci=full needs=jq
+# The mark tells chaos.sh that it need not build again.
+check brokers "mvn -B -T1 verify -Pbrokers $again && touch tests/chaos/target/built" ci=full fails="$failed_tests"
+
+check build 'mvn -B -q -DskipTests package' role=build
+check tour tests/manual/check-tour.sh ci=short short=--short limit=900
+check faults 'scripts/chaos.sh --matrix short --seed 1 --out "$CHECK_DIR/cells"' ci=full limit=1500 logs=target/chaos shows="$unavailable_cells"
+
+check tutorials tests/manual/check-tutorials.sh limit=900 needs=curl,jq,kcat,openssl
+check runbook tests/manual/check-runbook.sh limit=900
+check python integrations/python/check.sh limit=900 needs=micromamba,openssl
+check node integrations/node/check.sh limit=900 needs=npm
+check spring integrations/spring-boot/check.sh limit=900
+check console tests/console/check.sh limit=900 needs="npm,${CHROMIUM:-chromium}"
+check packages 'scripts/package.sh --check' short=--short unable=3
+check kubernetes tests/kubernetes/check.sh short=--short limit=7200 needs=micromamba,curl,jq,openssl,python3
+check upgrade 'tests/upgrade/check.sh --kill' short=--short
+check security tests/security/check.sh short=--short needs=curl,jq,kcat,openssl
+check oidc tests/oidc/check.sh short=--short needs=micromamba,npm,curl,jq,openssl
+check backup tests/backup/check.sh short=--short needs=micromamba,jq
+check backup-memory tests/backup/check-memory.sh short=none needs=jq
+check kafka-clients tests/kafka/check-clients.sh short=--short needs=micromamba,npm,kcat
+check kafka-zones tests/kafka/check-zones.sh short=--short needs=micromamba,npm
+check kafka-migration tests/kafka/check-migration.sh short=--short needs=micromamba
+check kafka-differential tests/kafka/check-differential.sh needs=micromamba
+
+long_classes=$(tests/it/check-long.sh --list)
+part=0
+for class in $long_classes; do
+  part=$((part + 1))
+  short=
+  [ "$class" != JobScaleTest ] || short=none
+  check "long-$class" "tests/it/check-long.sh --part $part" short="$short"
+done
+
+# The soak test is one of these cells.
+check faults-long 'scripts/chaos.sh --matrix long --seed 1 --out "$CHECK_DIR/cells"' short=none limit=43200 logs=target/chaos shows="$unavailable_cells"
