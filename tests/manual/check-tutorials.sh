@@ -43,6 +43,7 @@ isolated=(unshare --net)
 isolated+=(sh -c 'ip link set lo up && exec "$@"' isolated)
 if ! "${isolated[@]}" true 2> /dev/null; then
   say "note: cannot create a network namespace, so the pages run on this machine's ports"
+  # shellcheck disable=SC2034  # read by the port functions of scripts/lib.sh
   isolated=(env) OFFSET=0
   for node in 1 2 3; do
     for listener in grpc kafka http raft replicated controller; do
