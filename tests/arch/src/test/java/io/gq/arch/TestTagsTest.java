@@ -50,7 +50,7 @@ class TestTagsTest {
         assertTagged("@Tag(\"smoke\")", "@SharedCluster");
     }
 
-    /** Together, the parts that CI chooses from must be every class with a long test. */
+    /** Together, the parts that tools/run-checks.sh runs must be every class with a long test. */
     @Test
     void shouldOfferEveryLongTestAsAPart() throws IOException {
         List<String> tagged = SOURCES.keySet().stream()
@@ -67,7 +67,7 @@ class TestTagsTest {
 
     private static List<String> longTestsOf(int part) throws IOException {
         Process script = new ProcessBuilder(
-                        Words.ROOT.resolve("scripts/long-tests.sh").toString(),
+                        Words.ROOT.resolve("tests/it/check-long.sh").toString(),
                         "--list",
                         "--part",
                         Integer.toString(part))

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backs up a cluster with every kind of state, and restores it into another. {@code scripts/backup-check.sh} adds S3 and kills. */
+/** Backs up a cluster with every kind of state, and restores it into another. {@code tests/backup/check.sh} adds S3 and kills. */
 @Tag("node")
 @Timeout(120)
 class RestoreTest {
