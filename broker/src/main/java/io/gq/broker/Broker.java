@@ -135,11 +135,11 @@ public final class Broker implements AutoCloseable {
         // 2. HTTP, so that probes and metrics report the node's state during all further steps.
         Joining cluster = new Joining(runtime, state, disk, addresses, this::listeners);
         joining = cluster;
-        NodeLoad load = new NodeLoad(runtime, state, disk.guard());
+        NodeUtilization utilization = new NodeUtilization(runtime, state, disk.guard());
         Readiness readiness = readiness(cluster, security);
         watchReadiness(readiness, READY_INTERVAL);
-        load.start();
-        NodeMonitoring.register(runtime, state, disk, load);
+        utilization.start();
+        NodeMonitoring.register(runtime, state, disk, utilization);
         doors.startHttp(HealthView.of(readiness::check, disk::notLiveReasons));
 
         // 3. The Raft ports. No group is open yet.
@@ -151,7 +151,7 @@ public final class Broker implements AutoCloseable {
 
         // 4. The services and their listeners. The other brokers need gRPC to form a cluster with this one.
         NodeServices services = new NodeServices(
-                runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, security, tiers);
+                runtime, state, disk, utilization, cluster.clients(), cluster.roster(), proposals, security, tiers);
         nodeServices = services;
         NodeKafka.frontDoor(runtime, state, services).ifPresent(doors::open);
         NodeApi api = new NodeApi(runtime, state, disk.guard(), services);
@@ -165,9 +165,9 @@ public final class Broker implements AutoCloseable {
         }
 
         // 6. The parts of a member. All are reachable before any of them starts, because they call each other.
-        NodeLiveness liveness = new NodeLiveness(runtime, state, cluster, host, load);
+        NodeLiveness liveness = new NodeLiveness(runtime, state, cluster, host, utilization);
         NodeLeaders leaders = new NodeLeaders(runtime, state, liveness.mesh);
-        NodeHosting hosting = new NodeHosting(runtime, state, cluster, host, load, services, liveness, leaders);
+        NodeHosting hosting = new NodeHosting(runtime, state, cluster, host, utilization, services, liveness, leaders);
         NodeDuties duties = new NodeDuties(
                 runtime, state, cluster.membership(), disk, host, services, liveness.time, leaders, hosting);
         Joined parts = new Joined(liveness, leaders, hosting, duties);
@@ -181,7 +181,7 @@ public final class Broker implements AutoCloseable {
                         services.controller(),
                         hosting.replicas,
                         services.queuePeer(),
-                        load::report,
+                        utilization::report,
                         state.images(),
                         level -> {
                             directory.raiseFeatureLevel(level);
@@ -195,7 +195,12 @@ public final class Broker implements AutoCloseable {
         liveness.start();
         hosting.start();
         duties.start();
-        tiers.start(liveness.time, load::roomBytes, hosting.controllerHost::replica, proposals, services.controller());
+        tiers.start(
+                liveness.time,
+                utilization::roomBytes,
+                hosting.controllerHost::replica,
+                proposals,
+                services.controller());
         addresses.remember(directory);
         cluster.checkLateControllers();
     }

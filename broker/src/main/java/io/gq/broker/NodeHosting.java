@@ -70,7 +70,7 @@ final class NodeHosting {
             NodeState state,
             Joining cluster,
             NodeHost host,
-            NodeLoad load,
+            NodeUtilization utilization,
             NodeServices services,
             NodeLiveness liveness,
             NodeLeaders leaders) {
@@ -159,7 +159,7 @@ final class NodeHosting {
                 members,
                 new DistrustedReplicas(self, distrustedLanes(host)),
                 new ReplicaVerifier(self.node(), repair::damaged, scheduler, threads.scrubbing(), threads.waits()),
-                load::told);
+                utilization::told);
         state.leaders().onRecoveredLeader((group, term) -> host.rafts().forEach(raft -> raft.leaderSeen(group, term)));
     }
 

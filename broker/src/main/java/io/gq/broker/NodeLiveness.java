@@ -52,7 +52,7 @@ final class NodeLiveness {
     private final NodeHost host;
     private final OwnDisk disk;
 
-    NodeLiveness(BrokerRuntime runtime, NodeState state, Joining cluster, NodeHost host, NodeLoad load) {
+    NodeLiveness(BrokerRuntime runtime, NodeState state, Joining cluster, NodeHost host, NodeUtilization utilization) {
         this.runtime = runtime;
         this.state = state;
         this.cluster = cluster;
@@ -63,7 +63,7 @@ final class NodeLiveness {
                 runtime.node(),
                 cluster.membership().clusterId(),
                 runtime.clock().millis(),
-                () -> heartbeat(load),
+                () -> heartbeat(utilization),
                 this::others,
                 cluster.clients(),
                 state.peers(),
@@ -152,7 +152,7 @@ final class NodeLiveness {
         mesh.stop();
     }
 
-    private Heartbeats.Self heartbeat(NodeLoad load) {
+    private Heartbeats.Self heartbeat(NodeUtilization utilization) {
         ClusterMember member = state.member().get().orElseThrow();
         Map<GroupId, Long> led = new HashMap<>();
         Map<GroupId, Long> ends = new HashMap<>();
@@ -182,7 +182,7 @@ final class NodeLiveness {
                 ends,
                 firstElections.leaderless(),
                 state.followerReads().report(),
-                load.told(),
+                utilization.told(),
                 state.stopping());
     }
 

@@ -22,7 +22,7 @@ final class NodeMonitoring {
 
     private NodeMonitoring() {}
 
-    static void register(BrokerRuntime runtime, NodeState state, NodeStorage disk, NodeLoad load) {
+    static void register(BrokerRuntime runtime, NodeState state, NodeStorage disk, NodeUtilization utilization) {
         BrokerMetrics metrics = runtime.metrics();
         watchCertificates(runtime);
         runtime.scheduler().every(AuditLog.PERIOD, runtime.audit()::summarize);
@@ -62,7 +62,7 @@ final class NodeMonitoring {
                 state.hosted(),
                 state.leaders(),
                 state.images(),
-                load::produceBytesPerS,
+                utilization::produceBytesPerS,
                 disk::distrusted,
                 disk.guard());
     }

@@ -27,7 +27,7 @@ import io.gq.broker.groups.ShardedKafkaGroups;
 import io.gq.broker.half.NodeHalfMessages;
 import io.gq.broker.host.ControllerHost;
 import io.gq.broker.host.KnownRoster;
-import io.gq.broker.loads.NodeLoads;
+import io.gq.broker.loads.NodeTopicLoads;
 import io.gq.broker.metadata.BrokerVersions;
 import io.gq.broker.moves.NodeMoves;
 import io.gq.broker.node.BrokerRuntime;
@@ -106,7 +106,7 @@ final class NodeServices {
     private final BrokerConfig config;
     private final NodeState state;
     private final NodeStorage storage;
-    private final NodeLoad load;
+    private final NodeUtilization utilization;
     private final NodeMaintenance maintenance;
     private final ControllerProposals proposals;
     private final KnownRoster roster;
@@ -130,7 +130,7 @@ final class NodeServices {
             BrokerRuntime runtime,
             NodeState state,
             NodeStorage storage,
-            NodeLoad load,
+            NodeUtilization utilization,
             PeerClients clients,
             KnownRoster roster,
             ControllerProposals proposals,
@@ -142,7 +142,7 @@ final class NodeServices {
         this.config = runtime.config();
         this.state = state;
         this.storage = storage;
-        this.load = load;
+        this.utilization = utilization;
         this.maintenance = new NodeMaintenance(runtime, state, storage, clients);
         this.proposals = proposals;
         this.roster = roster;
@@ -154,8 +154,8 @@ final class NodeServices {
                 state.newPartitions()::contains,
                 state.peers(),
                 state::heardLately,
-                load::diskFull,
-                load::corruptReplicas,
+                utilization::diskFull,
+                utilization::corruptReplicas,
                 versions,
                 proposals::configInForce);
         controller = new ControllerClient(
@@ -213,7 +213,7 @@ final class NodeServices {
                 queues.wire(),
                 NodeSchedules.wire(node),
                 NodeHalfMessages.wire(node, state::stopping),
-                NodeMoves.wire(node, load::diskFull),
+                NodeMoves.wire(node, utilization::diskFull),
                 transactions.wire(produce(node), produce(readOnly)),
                 NodeRoutes.wire(node, authorizedTopics, dryRunTopics));
         features.all().forEach(feature -> otherEndpoints.addAll(feature.peerEndpoints()));
@@ -325,7 +325,7 @@ final class NodeServices {
                 new SecurityEndpoint(means.security().admin(), quotas.tenants()::usage),
                 new GroupsEndpoint(services.groups()),
                 new ConfigEndpoint(settings, means.config()),
-                NodeLoads.wire(node, means.topics(), load::roomBytes)));
+                NodeTopicLoads.wire(node, means.topics(), utilization::roomBytes)));
         features.all().forEach(feature -> endpoints.add(means.endpoint(feature)));
         return new OfferedServices(services, means.security(), operators, settings, node.hosted(), endpoints);
     }
@@ -391,7 +391,7 @@ final class NodeServices {
                         state.leaders(),
                         node.replicas(),
                         state::heardLately,
-                        load::diskFull,
+                        utilization::diskFull,
                         config.shutdown().transferTimeout(),
                         runtime.nanoClock()),
                 new PartitionRecovery(
@@ -469,8 +469,8 @@ final class NodeServices {
                 node.router(),
                 state.leaders(),
                 descriptions,
-                load::ofAll,
-                load::capacities);
+                utilization::ofAll,
+                utilization::capacities);
     }
 
     private ClusterService cluster(FeatureContext context) {
@@ -490,7 +490,7 @@ final class NodeServices {
     }
 
     private BrokerReports brokerReports(FeatureContext node) {
-        return new BrokerReports(node.replicas(), state::heardLately, load::diskFull);
+        return new BrokerReports(node.replicas(), state::heardLately, utilization::diskFull);
     }
 
     private ClusterService.Node node() {
@@ -511,7 +511,7 @@ final class NodeServices {
                 state.leaders(),
                 proposals,
                 changes,
-                load::ofAll,
+                utilization::ofAll,
                 runtime.scheduler(),
                 runtime.threads().reads(),
                 state.clock(),

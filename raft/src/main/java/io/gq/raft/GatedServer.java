@@ -47,19 +47,19 @@ final class GatedServer implements InvocationHandler {
 
     private final RaftServer server;
     private final Groups groups;
-    private final AppendTimes appendTimes;
+    private final LeaderContacts leaderContacts;
 
-    private GatedServer(RaftServer server, Groups groups, AppendTimes appendTimes) {
+    private GatedServer(RaftServer server, Groups groups, LeaderContacts leaderContacts) {
         this.server = server;
         this.groups = groups;
-        this.appendTimes = appendTimes;
+        this.leaderContacts = leaderContacts;
     }
 
-    static RaftServer of(RaftServer server, Groups groups, AppendTimes appendTimes) {
+    static RaftServer of(RaftServer server, Groups groups, LeaderContacts leaderContacts) {
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(),
                 new Class<?>[] {RaftServer.class},
-                new GatedServer(server, groups, appendTimes));
+                new GatedServer(server, groups, leaderContacts));
     }
 
     @Override
@@ -89,7 +89,7 @@ final class GatedServer implements InvocationHandler {
     }
 
     private Object append(AppendEntriesRequestProto request) throws IOException {
-        appendTimes.heard(request.getServerRequest().getRequestorId());
+        leaderContacts.heard(request.getServerRequest().getRequestorId());
         Optional<HostedGroup> group = find(request.getServerRequest());
         if (group.isEmpty()) {
             return server.appendEntriesAsync(request);

@@ -70,7 +70,7 @@ final class OpenGroups {
             IoThreads io,
             GroupFiles files,
             WriteAheadLog wal,
-            AppendTimes appendTimes)
+            LeaderContacts leaderContacts)
             throws IOException {
         this.node = node;
         this.config = config;
@@ -85,7 +85,8 @@ final class OpenGroups {
                 .setServerId(RaftPeerId.valueOf(node.self().toString()))
                 .setStateMachineRegistry(this::machine)
                 .setProperties(properties)
-                .setParameters(PeerRpcType.parameters(new PeerRpcType.Wiring(this::find, appendTimes, transport(node))))
+                .setParameters(
+                        PeerRpcType.parameters(new PeerRpcType.Wiring(this::find, leaderContacts, transport(node))))
                 .build();
     }
 

@@ -23,7 +23,7 @@ public final class PeerRpcType implements RpcType {
 
     private static final String WIRING = "gq.raft.wiring";
 
-    record Wiring(GatedServer.Groups groups, AppendTimes appendTimes, PeerTransport.Setup setup) {}
+    record Wiring(GatedServer.Groups groups, LeaderContacts leaderContacts, PeerTransport.Setup setup) {}
 
     static Parameters parameters(Wiring wiring) {
         Parameters parameters = new Parameters();
@@ -76,7 +76,7 @@ public final class PeerRpcType implements RpcType {
             return new PeerTransport(
                     wiring.setup(),
                     type,
-                    GatedServer.of(server, wiring.groups(), wiring.appendTimes()),
+                    GatedServer.of(server, wiring.groups(), wiring.leaderContacts()),
                     this::mayWait,
                     new FollowerCommits(wiring.groups())::heard,
                     new IdleFollowers(wiring.groups()));

@@ -73,7 +73,7 @@ public final class RaftHost implements GroupHost {
     private final GroupFiles files;
     private final NewGroups newGroups;
     private final DistrustedGroups distrusted;
-    private final AppendTimes appendTimes;
+    private final LeaderContacts leaderContacts;
     private final WriteAheadLog wal;
     private final OpenGroups groups;
     private final GroupHistories histories;
@@ -83,7 +83,7 @@ public final class RaftHost implements GroupHost {
         this.node = node;
         this.config = config;
         this.environment = environment;
-        this.appendTimes = new AppendTimes(environment.nanoClock());
+        this.leaderContacts = new LeaderContacts(environment.nanoClock());
         checkPresent(node);
         this.ends = SyncedEnds.read(environment.files(), node.directory(), node.storedLevel(), environment.features());
         this.files = new GroupFiles(node.directory(), node.self(), environment.clock(), ends);
@@ -98,7 +98,7 @@ public final class RaftHost implements GroupHost {
             distrusted.addAll(lostLog);
         }
         wal.reclaim();
-        this.groups = new OpenGroups(node, config, environment, io, files, wal, appendTimes);
+        this.groups = new OpenGroups(node, config, environment, io, files, wal, leaderContacts);
         this.histories = new GroupHistories(node, environment, files, groups, distrusted);
     }
 
@@ -194,7 +194,7 @@ public final class RaftHost implements GroupHost {
 
     @Override
     public OptionalLong lastAppendNanos(NodeId from) {
-        return appendTimes.last(from);
+        return leaderContacts.last(from);
     }
 
     @Override

@@ -54,7 +54,7 @@ public final class LoneReplica implements AutoCloseable {
 
     /** The server as its transport sees it. */
     public RaftServer gated() {
-        return GatedServer.of(raw(), this::find, new AppendTimes(System::nanoTime));
+        return GatedServer.of(raw(), this::find, new LeaderContacts(System::nanoTime));
     }
 
     Optional<HostedGroup> find(GroupId wanted) {

@@ -155,9 +155,10 @@ final class ReplicaMoveTest {
             lost.add(joint.build());
 
             joining.raft.openEmpty(group, new LogPosition(1, 0), joining);
-            cluster.get(GatedServer.of(joining.raft.server(), joining.raft::hosted, new AppendTimes(System::nanoTime))
-                    .appendEntriesAsync(
-                            new FakeLeader(group, leader.self, joining.self, lostTerm).append(null, lost, -1)));
+            cluster.get(
+                    GatedServer.of(joining.raft.server(), joining.raft::hosted, new LeaderContacts(System::nanoTime))
+                            .appendEntriesAsync(
+                                    new FakeLeader(group, leader.self, joining.self, lostTerm).append(null, lost, -1)));
 
             await().atMost(LONG).until(() -> joining.failures.containsKey(group));
             assertThat(joining.failures.get(group).kind()).isEqualTo(GroupFailure.Kind.DISMISSED);

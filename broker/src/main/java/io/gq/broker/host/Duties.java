@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The duties of one kind, one for each led partition. Every event only queues a partition; its turn then compares the duty with the current
+ * The duties of one kind, one for each led partition. Every event only queues a partition; its run then compares the duty with the current
  * replica, term and metadata, so the order of events does not matter. Each kind has threads of its own. Thread-safe.
  */
 public final class Duties<D extends LeaderDuty> {
@@ -41,13 +41,13 @@ public final class Duties<D extends LeaderDuty> {
     record Environment(
             HostedPartitions hosted, ImageHolder images, Scheduler scheduler, Executor executor, LongSupplier nowMs) {}
 
-    private record Turn(GroupId group, CompletableFuture<Void> done) {}
+    private record QueuedRun(GroupId group, CompletableFuture<Void> done) {}
 
     private final String name;
     private final Factory<D> factory;
     private final Environment env;
     private final Map<GroupId, Open> open = new ConcurrentHashMap<>();
-    private final Map<GroupId, Turn> queued = new LinkedHashMap<>(); // guarded by this
+    private final Map<GroupId, QueuedRun> queued = new LinkedHashMap<>(); // guarded by this
     private final Set<GroupId> running = new HashSet<>(); // guarded by this
     private int threads; // guarded by this
     private volatile boolean stopped;
@@ -68,19 +68,19 @@ public final class Duties<D extends LeaderDuty> {
     }
 
     private CompletableFuture<Void> enqueue(GroupId group) {
-        Turn turn;
+        QueuedRun run;
         synchronized (this) {
             if (stopped && !open.containsKey(group) && !running.contains(group)) {
                 return CompletableFuture.completedFuture(null);
             }
-            turn = queued.computeIfAbsent(group, id -> new Turn(id, new CompletableFuture<>()));
+            run = queued.computeIfAbsent(group, id -> new QueuedRun(id, new CompletableFuture<>()));
             if (threads == THREADS_MAX || running.contains(group)) {
-                return turn.done();
+                return run.done();
             }
             threads++;
         }
         env.executor().execute(this::work);
-        return turn.done();
+        return run.done();
     }
 
     public void wake(GroupId group) {
@@ -110,8 +110,8 @@ public final class Duties<D extends LeaderDuty> {
     }
 
     private void work() {
-        for (Turn turn = next(null); turn != null; turn = next(turn)) {
-            GroupId group = turn.group();
+        for (QueuedRun run = next(null); run != null; run = next(run)) {
+            GroupId group = run.group();
             try {
                 update(group);
             } catch (BrokerException e) {
@@ -121,11 +121,11 @@ public final class Duties<D extends LeaderDuty> {
                 LOG.error("leader duty failed duty={} group={}", name, group, e);
                 retry(group);
             }
-            turn.done().complete(null);
+            run.done().complete(null);
         }
     }
 
-    private synchronized @Nullable Turn next(@Nullable Turn finished) {
+    private synchronized @Nullable QueuedRun next(@Nullable QueuedRun finished) {
         if (finished != null) {
             running.remove(finished.group());
         }
@@ -177,7 +177,7 @@ public final class Duties<D extends LeaderDuty> {
         return env.scheduler().after(delay, () -> wake(group));
     }
 
-    /** Changed only in its partition's turn. */
+    /** Changed only in its partition's run. */
     private final class Open {
         private final HostedPartition replica;
         private final long term;

@@ -34,7 +34,7 @@ final class LetterCopier {
     private final Blocking blocking;
 
     /** A scan gets its turn during a long pass. */
-    private final Turns turns;
+    private final FifoRunner runner;
 
     private long nextOffset;
     private @Nullable BrokerException passFailure;
@@ -52,7 +52,7 @@ final class LetterCopier {
         this.topic = topic;
         this.onCopied = onCopied;
         this.blocking = blocking;
-        this.turns = new Turns(blocking.waits());
+        this.runner = new FifoRunner(blocking.waits());
     }
 
     /**
@@ -61,7 +61,7 @@ final class LetterCopier {
      * @throws BrokerException if either partition is unavailable, or at the end of a pass in which a letter failed
      */
     boolean step() {
-        return turns.run(this::copyPage);
+        return runner.run(this::copyPage);
     }
 
     private boolean copyPage() {

@@ -34,7 +34,7 @@ final class LetterRecovery {
     private final LetterTopic topic;
     private final LetterExpiry expiry;
     private final Blocking blocking;
-    private final Turns turns;
+    private final FifoRunner runner;
 
     private volatile @Nullable TopicId finished;
     private @Nullable TopicId started;
@@ -54,7 +54,7 @@ final class LetterRecovery {
         this.topic = topic;
         this.expiry = expiry;
         this.blocking = blocking;
-        this.turns = new Turns(blocking.waits());
+        this.runner = new FifoRunner(blocking.waits());
     }
 
     /** Whether a restored topic may have letters that the queue does not list yet. Does not block. */
@@ -68,7 +68,7 @@ final class LetterRecovery {
 
     /** Examines one page, and returns whether there is more. */
     boolean step() {
-        return turns.run(this::examinePage);
+        return runner.run(this::examinePage);
     }
 
     private boolean examinePage() {
@@ -140,7 +140,7 @@ final class LetterRecovery {
 
     /** Forgets the old detached letters of one page, and returns whether there is more. */
     boolean sweep() {
-        return turns.run(this::sweepPage);
+        return runner.run(this::sweepPage);
     }
 
     private boolean sweepPage() {

@@ -54,7 +54,7 @@ final class LeaderQueueService implements QueueService {
             LongSupplier nanoTime,
             Executor reads,
             QueueMetrics metrics,
-            BatchCensus census) {}
+            JobBatchCensus census) {}
 
     private final Environment env;
     private final QueueAdmin admin;

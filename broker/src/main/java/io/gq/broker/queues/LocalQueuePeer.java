@@ -130,7 +130,8 @@ record LocalQueuePeer(
 
     @Override
     public CompletableFuture<TallyBatchesResponse> tallyBatches(TallyBatchesRequest request) {
-        return BatchCensus.respond(request, queues.serving(new QueueId(UUID.fromString(request.getQueueId()))), reads);
+        return JobBatchCensus.respond(
+                request, queues.serving(new QueueId(UUID.fromString(request.getQueueId()))), reads);
     }
 
     private PartitionAppender appender(String group) {

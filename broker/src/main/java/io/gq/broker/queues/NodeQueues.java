@@ -61,8 +61,8 @@ public final class NodeQueues {
                         runtime.startedNs(),
                         metrics),
                 state.led());
-        BatchCensus census = new BatchCensus(state.leaders(), cluster.peers());
-        var unused = state.led().add("batches", (replica, term) -> new BatchDuty(queues, census, outside, replica));
+        JobBatchCensus census = new JobBatchCensus(state.leaders(), cluster.peers());
+        var unused = state.led().add("batches", (replica, term) -> new JobBatchDuty(queues, census, outside, replica));
         QueueMeters.register(runtime.metrics(), queues::depths);
         state.flows().add(() -> QueueFlows.read(state.images().image(), queues.depths()));
         real = instance(node, cluster, queues, authorizedTopics);
@@ -104,7 +104,7 @@ public final class NodeQueues {
                 runtime.nanoClock(),
                 runtime.threads().reads(),
                 metrics,
-                new BatchCensus(state.leaders(), cluster.peers()));
+                new JobBatchCensus(state.leaders(), cluster.peers()));
         return new Instance(cluster, new LeaderQueueService(env, admin, led));
     }
 

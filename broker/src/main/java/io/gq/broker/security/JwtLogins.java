@@ -1,6 +1,6 @@
 package io.gq.broker.security;
 
-import io.gq.broker.security.oidc.Identity;
+import io.gq.broker.security.oidc.JwtIdentity;
 import io.gq.broker.security.oidc.TokenRejectedException;
 import io.gq.broker.security.oidc.TokenVerifier;
 import io.gq.core.BrokerException;
@@ -43,7 +43,7 @@ final class JwtLogins {
     /** A successful result is already complete. */
     CompletableFuture<Session> now(Origin origin, String token) {
         try {
-            Identity identity = verifier.verify(token);
+            JwtIdentity identity = verifier.verify(token);
             return CompletableFuture.completedFuture(start(origin, identity, identity.acceptedUntil()));
         } catch (TokenRejectedException e) {
             return reject(origin, e);
@@ -61,7 +61,7 @@ final class JwtLogins {
     }
 
     /** Starts a console session, which outlasts the few minutes of its ID token. */
-    Session signIn(Origin origin, Identity identity, InstantSource clock) {
+    Session signIn(Origin origin, JwtIdentity identity, InstantSource clock) {
         Instant expiry = clock.instant()
                 .plus(Collections.min(
                         List.of(SIGN_IN_LIFETIME_MAX, identity.issuer().lifetimeMax())));
@@ -75,19 +75,19 @@ final class JwtLogins {
                                 : Optional.of("the sign-in has expired")));
     }
 
-    private Session start(Origin origin, Identity identity, Instant expiry) {
+    private Session start(Origin origin, JwtIdentity identity, Instant expiry) {
         return sessions.openRenewable(
                 admit(origin, identity, METHOD), expiry, () -> deletion(identity), () -> verifier.objection(identity));
     }
 
-    private Principal admit(Origin origin, Identity identity, String method) {
+    private Principal admit(Origin origin, JwtIdentity identity, String method) {
         Principal principal =
                 new Principal(Principal.USER, identity.user(), LoginMethod.OIDC, "", origin, identity.roles());
         results.audit(Outcome.SUCCESS, principal, method, "");
         return principal;
     }
 
-    private Optional<String> deletion(Identity identity) {
+    private Optional<String> deletion(JwtIdentity identity) {
         return state.image().issuer(identity.issuer().alias()).isPresent()
                 ? Optional.empty()
                 : Optional.of("the issuer was deleted");

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.gq.broker.security.oidc.CodeFlow;
 import io.gq.broker.security.oidc.ConsoleClient;
-import io.gq.broker.security.oidc.Identity;
+import io.gq.broker.security.oidc.JwtIdentity;
 import io.gq.broker.security.oidc.ProviderClient;
 import io.gq.broker.security.oidc.SigningKeys;
 import io.gq.broker.security.oidc.TokenVerifier;
@@ -76,7 +76,7 @@ class ConsoleSignInTest {
         provider.setGroups("staff");
         Started started = flow.start().join();
 
-        Identity identity = finish(started, approve(started)).join();
+        JwtIdentity identity = finish(started, approve(started)).join();
 
         assertThat(identity.user()).isEqualTo("corp:ann");
         assertThat(identity.roles()).containsExactly("corp:staff");
@@ -198,7 +198,7 @@ class ConsoleSignInTest {
         Map<String, String> guess = with(approve(started), "code", "guess");
         List<Runnable> held = new ArrayList<>();
         files = held::add;
-        List<CompletableFuture<Identity>> waiting = Stream.generate(() -> finish(started, guess))
+        List<CompletableFuture<JwtIdentity>> waiting = Stream.generate(() -> finish(started, guess))
                 .limit(CodeFlow.REDEMPTIONS_MAX)
                 .toList();
 
@@ -260,11 +260,11 @@ class ConsoleSignInTest {
         return provider.approve(started.location(), "ann", claims -> {});
     }
 
-    private CompletableFuture<Identity> finish(Started started, Map<String, String> response) {
+    private CompletableFuture<JwtIdentity> finish(Started started, Map<String, String> response) {
         return flow.finish(started.pending(), response);
     }
 
-    private CompletableFuture<Identity> signIn(Consumer<Map<String, Object>> edit) {
+    private CompletableFuture<JwtIdentity> signIn(Consumer<Map<String, Object>> edit) {
         Started started = flow.start().join();
         return finish(started, provider.approve(started.location(), "ann", edit));
     }

@@ -4,7 +4,7 @@ import io.gq.cli.restore.BackupPruner;
 import io.gq.cli.restore.BackupVerifier;
 import io.gq.cli.restore.PruneOptions;
 import io.gq.cli.store.StoreOptions;
-import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.BackupExtentWriter;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.ClientCommand;
@@ -180,7 +180,7 @@ public final class BackupCommand extends ClientCommand {
             throws IOException {
         long startNs = System.nanoTime();
         PointWriter writer = new PointWriter(
-                store, new PointWriter.Settings(copyAll, parallel, OBJECT_BYTES, ExtentWriter.Limits.DEFAULT));
+                store, new PointWriter.Settings(copyAll, parallel, OBJECT_BYTES, BackupExtentWriter.Limits.DEFAULT));
         writer.lostObject()
                 .ifPresent(
                         name -> common.remark(

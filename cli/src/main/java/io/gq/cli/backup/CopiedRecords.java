@@ -1,9 +1,9 @@
 package io.gq.cli.backup;
 
 import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
 import io.gq.core.objects.ObjectStore;
@@ -26,12 +26,12 @@ final class CopiedRecords {
     private static final long NO_BASE = 0;
 
     /** @param usableTo objects that end above this offset hold open transactions, or follow a lost object */
-    record Copy(List<Extent> extents, long usableTo) {
+    record Copy(List<BackupExtent> extents, long usableTo) {
 
         static final Copy NONE = new Copy(List.of(), 0);
 
         long endOffset() {
-            return Math.min(usableTo, Extent.endOf(extents, 0));
+            return Math.min(usableTo, BackupExtent.endOf(extents, 0));
         }
     }
 
@@ -78,7 +78,7 @@ final class CopiedRecords {
         }
     }
 
-    synchronized Stream<Extent> extents() {
+    synchronized Stream<BackupExtent> extents() {
         return List.copyOf(groups.values()).stream().flatMap(copy -> copy.extents().stream());
     }
 
@@ -98,10 +98,10 @@ final class CopiedRecords {
     }
 
     /** Returns the usable extents that end above the offset. The last of them holds data. */
-    List<Extent> usable(String group, long startOffset) throws IOException {
+    List<BackupExtent> usable(String group, long startOffset) throws IOException {
         Copy copy = of(group);
         ObjectReader reader = ObjectReader.of(store);
-        List<Extent> usable = reader.splitAt(copy.extents(), copy.usableTo()).stream()
+        List<BackupExtent> usable = reader.splitAt(copy.extents(), copy.usableTo()).stream()
                 .filter(extent -> extent.endOffset() <= copy.usableTo())
                 .toList();
         return reader.openEnd(reader.splitAt(usable, startOffset).stream()
@@ -116,7 +116,7 @@ final class CopiedRecords {
 
     /** Replaces a copy with one that has another object. */
     synchronized void extend(String group, Copy copy) {
-        if (Extent.endOf(copy.extents(), 0) <= copy.usableTo()) {
+        if (BackupExtent.endOf(copy.extents(), 0) <= copy.usableTo()) {
             added++;
         }
         replace(group, copy);

@@ -1,6 +1,6 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import java.nio.ByteBuffer;
@@ -31,9 +31,9 @@ final class CopyTail {
      * Returns whether the broker has exactly the bytes of the last object that holds a record, and of those after it. An object that
      * retention or compaction has changed proves nothing, and counts as different.
      */
-    static boolean matches(List<Extent> copy, long logStart, Log log) {
+    static boolean matches(List<BackupExtent> copy, long logStart, Log log) {
         for (int i = copy.size() - 1; i >= 0; i--) {
-            Extent extent = copy.get(i);
+            BackupExtent extent = copy.get(i);
             Match match =
                     extent.holdsPage() || extent.firstOffset() < logStart ? Match.DIFFERENT : compare(extent, log);
             if (match != Match.WITHOUT_RECORDS) {
@@ -43,7 +43,7 @@ final class CopyTail {
         return true;
     }
 
-    private static Match compare(Extent object, Log log) {
+    private static Match compare(BackupExtent object, Log log) {
         CRC32C crc = new CRC32C();
         long bytes = 0;
         boolean hasRecords = false;

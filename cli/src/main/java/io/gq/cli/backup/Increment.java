@@ -1,6 +1,6 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.client.backup.CapturedPartition;
 import io.gq.core.record.RecordBatch;
@@ -32,12 +32,12 @@ final class Increment {
      * @param batchAt reads the broker's batch that contains an offset
      * @return contiguous extents from the log start on; none if the partition needs a full copy
      */
-    static List<Extent> reusable(
-            List<Extent> live, CapturedPartition.State now, int objectBytes, LongFunction<RecordBatch> batchAt) {
+    static List<BackupExtent> reusable(
+            List<BackupExtent> live, CapturedPartition.State now, int objectBytes, LongFunction<RecordBatch> batchAt) {
         if (live.isEmpty()) {
             return live;
         }
-        Extent last = live.get(live.size() - 1);
+        BackupExtent last = live.get(live.size() - 1);
         boolean continues = live.get(0).firstOffset() <= now.startOffset()
                 && last.endOffset() <= now.stableOffset()
                 && last.endOffset() >= now.tombstonesRemovedTo()
@@ -47,12 +47,12 @@ final class Increment {
     }
 
     /** Increments keep what compaction removes, so the copy of a compacted partition would grow without limit. */
-    private static boolean isMostlySuperseded(List<Extent> live, CapturedPartition.State now) {
-        return now.cleanTo() > 0 && Extent.dataBytes(live) > 2 * now.storedBytes();
+    private static boolean isMostlySuperseded(List<BackupExtent> live, CapturedPartition.State now) {
+        return now.cleanTo() > 0 && BackupExtent.dataBytes(live) > 2 * now.storedBytes();
     }
 
     /** A recovery that loses records reuses their offsets in a later term. Compaction keeps a batch's term, but not its CRC. */
-    private static boolean endsWithSameBatch(Extent last, RecordBatch batch, CapturedPartition.State now) {
+    private static boolean endsWithSameBatch(BackupExtent last, RecordBatch batch, CapturedPartition.State now) {
         boolean mayBeCompacted = batch.baseOffset() < now.cleanTo();
         boolean ends = batch.nextOffset() == last.endOffset()
                 || (mayBeCompacted && batch.sizeInBytes() == RecordBatch.HEADER_BYTES);
@@ -60,12 +60,12 @@ final class Increment {
     }
 
     /** An object joins a merge only if that grows it by half, so a byte is copied again only a few times. */
-    private static int mergeFrom(List<Extent> live, CapturedPartition.State now, int objectBytes) {
+    private static int mergeFrom(List<BackupExtent> live, CapturedPartition.State now, int objectBytes) {
         int best = live.size();
         long bytes = 0;
         long largest = 0;
         for (int from = live.size() - 1; from >= 0 && !live.get(from).holdsPage(); from--) {
-            Extent object = live.get(from);
+            BackupExtent object = live.get(from);
             bytes += object.dataBytes();
             largest = Math.max(largest, object.dataBytes());
             boolean keepsTombstones = from == 0 || object.firstOffset() >= now.tombstonesRemovedTo();

@@ -1,8 +1,8 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.BackupExtentWriter;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.client.backup.RestorePoint;
 import io.gq.core.io.IoConsumer;
@@ -52,8 +52,8 @@ final class ObjectWriter {
     }
 
     /** Continues a list of extents, whose pages become objects of this restore point. */
-    ExtentWriter extend(List<Extent> extents) {
-        return new ExtentWriter(content -> put("page", content), settings.extents(), extents);
+    BackupExtentWriter extend(List<BackupExtent> extents) {
+        return new BackupExtentWriter(content -> put("page", content), settings.extents(), extents);
     }
 
     private ObjectRef put(String kind, ByteBuffer content) throws IOException {

@@ -1,7 +1,7 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.extent.ExtentWriter;
-import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.extent.BackupExtentWriter;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.client.backup.CapturedPartition;
 import io.gq.core.io.IoConsumer;
@@ -28,20 +28,20 @@ record PartitionCopy(int number, CapturedPartition partition, ObjectWriter write
     /** @param followsBase whether the cluster is known to have continued from the previous restore point */
     Manifest.Partition run(boolean followsBase) throws IOException {
         CapturedPartition.State state = partition.state();
-        ExtentWriter rows = writer.extend(List.of());
-        writer.write("rows", partition::readRows, object -> rows.add(Extent.ofRows(object, rows.endOffset())));
+        BackupExtentWriter rows = writer.extend(List.of());
+        writer.write("rows", partition::readRows, object -> rows.add(BackupExtent.ofRows(object, rows.endOffset())));
 
-        List<Extent> reused = reusable(followsBase && !copied.isFromAttempt(state.group()));
+        List<BackupExtent> reused = reusable(followsBase && !copied.isFromAttempt(state.group()));
         // Open transactions are emptied, so the next restore point must copy again what is above the stable offset.
         copied.replace(state.group(), new CopiedRecords.Copy(reused, state.stableOffset()));
-        ExtentWriter records = writer.extend(reused);
-        IoConsumer<Extent> add = extent -> {
+        BackupExtentWriter records = writer.extend(reused);
+        IoConsumer<BackupExtent> add = extent -> {
             records.add(extent);
             copied.extend(state.group(), new CopiedRecords.Copy(records.extents(), state.stableOffset()));
         };
-        copy(Extent.endOf(reused, state.startOffset()), state.stableOffset(), add);
+        copy(BackupExtent.endOf(reused, state.startOffset()), state.stableOffset(), add);
         copy(state.stableOffset(), state.endOffset(), add);
-        List<Extent> extents = records.finish();
+        List<BackupExtent> extents = records.finish();
         copied.replace(state.group(), new CopiedRecords.Copy(extents, state.stableOffset()));
         return new Manifest.Partition(
                 number,
@@ -53,10 +53,10 @@ record PartitionCopy(int number, CapturedPartition partition, ObjectWriter write
                 rows.finish());
     }
 
-    private List<Extent> reusable(boolean sameHistory) throws IOException {
+    private List<BackupExtent> reusable(boolean sameHistory) throws IOException {
         CapturedPartition.State state = partition.state();
-        List<Extent> live = copied.usable(state.group(), state.startOffset());
-        List<Extent> reusable = Increment.reusable(
+        List<BackupExtent> live = copied.usable(state.group(), state.startOffset());
+        List<BackupExtent> reusable = Increment.reusable(
                 live,
                 state,
                 writer.objectBytes(),
@@ -67,7 +67,7 @@ record PartitionCopy(int number, CapturedPartition partition, ObjectWriter write
                 : List.of();
     }
 
-    private void copy(long from, long to, IoConsumer<Extent> onStored) throws IOException {
+    private void copy(long from, long to, IoConsumer<BackupExtent> onStored) throws IOException {
         ObjectWriter.Series series = writer.series("records");
         long objectFrom = -1;
         for (long next = from; next < to; ) {
@@ -82,7 +82,7 @@ record PartitionCopy(int number, CapturedPartition partition, ObjectWriter write
                 long end = next;
                 int term = last.leaderEpoch();
                 int crc = last.crc();
-                series.cut(object -> onStored.accept(Extent.ofRecords(object, first, end, term, crc)));
+                series.cut(object -> onStored.accept(BackupExtent.ofRecords(object, first, end, term, crc)));
                 objectFrom = -1;
             }
         }

@@ -1,6 +1,6 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.BackupExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
@@ -47,7 +47,7 @@ final class PointWriter {
      * @param parallel how many partitions are copied at a time
      * @param objectBytes the size at which an object is closed
      */
-    record Settings(boolean full, int parallel, int objectBytes, ExtentWriter.Limits extents) {}
+    record Settings(boolean full, int parallel, int objectBytes, BackupExtentWriter.Limits extents) {}
 
     private final ObjectStore store;
     private final Settings settings;

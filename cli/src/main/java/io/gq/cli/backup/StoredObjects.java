@@ -1,7 +1,7 @@
 package io.gq.cli.backup;
 
 import io.gq.cli.store.extent.Inventory;
-import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.core.io.IoConsumer;
 import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 final class StoredObjects {
 
     /** The first lost object of each incomplete extent. */
-    private final Map<Extent, Inventory.Need> gaps = new ConcurrentHashMap<>();
+    private final Map<BackupExtent, Inventory.Need> gaps = new ConcurrentHashMap<>();
 
     private StoredObjects() {}
 
-    static StoredObjects check(ObjectStore store, Stream<Extent> extents) throws IOException {
+    static StoredObjects check(ObjectStore store, Stream<BackupExtent> extents) throws IOException {
         StoredObjects stored = new StoredObjects();
-        List<Extent> roots = extents.distinct().toList();
+        List<BackupExtent> roots = extents.distinct().toList();
         IoConsumer<Inventory.Need> lost = need -> stored.gaps.merge(
                 roots.get(need.root()),
                 need,
@@ -40,12 +40,12 @@ final class StoredObjects {
         return gaps.values().stream().map(need -> need.object().name()).min(Comparator.naturalOrder());
     }
 
-    boolean has(Extent extent) {
+    boolean has(BackupExtent extent) {
         return !gaps.containsKey(extent);
     }
 
     /** Returns the offset of the first lost object, or {@code Long.MAX_VALUE}. */
-    long firstGap(List<Extent> extents) {
+    long firstGap(List<BackupExtent> extents) {
         return extents.stream()
                 .map(gaps::get)
                 .filter(Objects::nonNull)

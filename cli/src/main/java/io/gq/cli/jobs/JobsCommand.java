@@ -42,7 +42,7 @@ public final class JobsCommand implements Runnable {
                 .addSubcommand(new RetryJobCommand(terminal))
                 .addSubcommand(new RunNowCommand(terminal))
                 .addSubcommand(new WaitJobCommand(terminal))
-                .addSubcommand(BatchCommand.with(terminal))
+                .addSubcommand(JobBatchCommand.with(terminal))
                 .addSubcommand(new ListWorkersCommand(terminal))
                 .addSubcommand(new DeadCommand(terminal).defaultQueue(QUEUE_DEFAULT));
     }

@@ -30,7 +30,7 @@ final class Mirror implements AutoCloseable {
     private final TargetTopics targets;
     private final Copier copier;
     private final MirroredOffsets offsets;
-    private final TombstoneAudit audit;
+    private final TombstoneCheck tombstones;
     private final ScheduledExecutorService tasks =
             Executors.newScheduledThreadPool(TASKS, Parallel.daemons("gq-import"));
     private final Map<String, TopicCopy> copies = new ConcurrentHashMap<>();
@@ -54,7 +54,7 @@ final class Mirror implements AutoCloseable {
         this.targets = targets;
         this.copier = new Copier(clusters, true);
         this.offsets = new MirroredOffsets(clusters);
-        this.audit = new TombstoneAudit(clusters);
+        this.tombstones = new TombstoneCheck(clusters);
     }
 
     /** Fails if a selected name belongs to an unrelated topic. A copy that has diverged only stops, like one that does so later. */
@@ -67,7 +67,7 @@ final class Mirror implements AutoCloseable {
         repeat("topics", interval, () -> reconcile(TopicPlan.of(clusters)));
         repeat("promotions", interval, this::noticePromotions);
         repeat("group offsets", interval, () -> offsets.copy(active()));
-        repeat("tombstones", interval, () -> audit.run(active().values(), this::reload));
+        repeat("tombstones", interval, () -> tombstones.run(active().values(), this::reload));
         return status();
     }
 

@@ -2,9 +2,9 @@ package io.gq.cli.restore;
 
 import io.gq.cli.store.extent.Inventory;
 import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.GroupOffset;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
@@ -117,7 +117,7 @@ final class BackupReader implements ObjectReader {
     }
 
     /** Checks that the objects exist, are readable and have the right sizes. Only pages are read. */
-    void checkPresent(List<ObjectRef> objects, List<Extent> extents) throws IOException {
+    void checkPresent(List<ObjectRef> objects, List<BackupExtent> extents) throws IOException {
         try (Inventory inventory = new Inventory(store)) {
             inventory.need(objects, extents);
             // Reading names the exact problem, and tolerates a listing that is not up to date.

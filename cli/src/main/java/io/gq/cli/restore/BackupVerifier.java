@@ -1,8 +1,8 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.extent.ExtentCursor;
+import io.gq.cli.store.extent.BackupExtentCursor;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.CorruptBackupException;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.Batcher;
@@ -36,7 +36,7 @@ public final class BackupVerifier {
     }
 
     private interface DataCheck {
-        void run(Extent extent, ByteBuffer content) throws CorruptBackupException;
+        void run(BackupExtent extent, ByteBuffer content) throws CorruptBackupException;
     }
 
     private record Check(long bytes, Action action) {}
@@ -114,11 +114,11 @@ public final class BackupVerifier {
             return result;
         }
 
-        private void check(List<Extent> extents, List<Extent> before, DataCheck check) throws IOException {
-            ExtentCursor cursor = new ExtentCursor(reader, extents);
-            ExtentCursor verified = new ExtentCursor(this::readVerifiedPage, before);
-            for (Extent next = cursor.next(); next != null; next = cursor.next()) {
-                Extent extent = next;
+        private void check(List<BackupExtent> extents, List<BackupExtent> before, DataCheck check) throws IOException {
+            BackupExtentCursor cursor = new BackupExtentCursor(reader, extents);
+            BackupExtentCursor verified = new BackupExtentCursor(this::readVerifiedPage, before);
+            for (BackupExtent next = cursor.next(); next != null; next = cursor.next()) {
+                BackupExtent extent = next;
                 boolean shared = contains(verified, extent);
                 if (shared && previous.problems().isEmpty()) {
                     advance(extent.dataBytes());
@@ -140,7 +140,7 @@ public final class BackupVerifier {
             return reader.read(page);
         }
 
-        private static boolean contains(ExtentCursor verified, Extent extent) throws IOException {
+        private static boolean contains(BackupExtentCursor verified, BackupExtent extent) throws IOException {
             try {
                 return verified.seek(extent);
             } catch (CorruptBackupException e) {
@@ -148,7 +148,7 @@ public final class BackupVerifier {
             }
         }
 
-        private void enter(ExtentCursor cursor, Extent page) throws IOException {
+        private void enter(BackupExtentCursor cursor, BackupExtent page) throws IOException {
             try {
                 cursor.enter(page);
             } catch (CorruptBackupException e) {

@@ -1,7 +1,7 @@
 package io.gq.cli.restore;
 
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.CorruptBackupException;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.record.CorruptBatchException;
 import io.gq.core.record.RecordBatch;
@@ -13,7 +13,7 @@ final class ObjectChecks {
 
     private ObjectChecks() {}
 
-    static void checkRecords(Extent records, ByteBuffer content) throws CorruptBackupException {
+    static void checkRecords(BackupExtent records, ByteBuffer content) throws CorruptBackupException {
         String name = records.object().name();
         long next = records.firstOffset();
         int bytes = 0;
@@ -36,7 +36,7 @@ final class ObjectChecks {
     }
 
     /** Keys and values alternate, each after its length. */
-    static void checkRows(Extent rows, ByteBuffer content) throws CorruptBackupException {
+    static void checkRows(BackupExtent rows, ByteBuffer content) throws CorruptBackupException {
         for (int field = 0; content.hasRemaining() || field % 2 == 1; field++) {
             int length = content.remaining() < Integer.BYTES ? -1 : content.getInt();
             if (length < 0 || length > content.remaining()) {

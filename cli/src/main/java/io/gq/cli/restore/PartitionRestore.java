@@ -1,7 +1,7 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.extent.ExtentCursor;
-import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.extent.BackupExtentCursor;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.support.Parallel;
 import io.gq.client.load.PartitionLoader;
 import io.gq.core.record.BatchThinning;
@@ -37,10 +37,10 @@ record PartitionRestore(
             return;
         }
         long resumeAt = loader.endOffset();
-        List<Extent> missing = reader.splitAt(partition.records(), resumeAt).stream()
+        List<BackupExtent> missing = reader.splitAt(partition.records(), resumeAt).stream()
                 .filter(records -> Math.min(records.endOffset(), partition.endOffset()) > resumeAt)
                 .toList();
-        progress.accept(Extent.dataBytes(partition.records()) - Extent.dataBytes(missing));
+        progress.accept(BackupExtent.dataBytes(partition.records()) - BackupExtent.dataBytes(missing));
         try {
             long startOffset = partition.saved().startOffset();
             for (Iterator<ByteBuffer> objects = new Prefetcher(missing, UnaryOperator.identity());
@@ -72,18 +72,18 @@ record PartitionRestore(
     }
 
     private final class Prefetcher implements Iterator<ByteBuffer> {
-        private final ExtentCursor extents;
+        private final BackupExtentCursor extents;
         private final UnaryOperator<ByteBuffer> filter;
         private @Nullable Future<ByteBuffer> next;
 
-        Prefetcher(List<Extent> extents, UnaryOperator<ByteBuffer> filter) throws IOException {
-            this.extents = new ExtentCursor(reader, extents);
+        Prefetcher(List<BackupExtent> extents, UnaryOperator<ByteBuffer> filter) throws IOException {
+            this.extents = new BackupExtentCursor(reader, extents);
             this.filter = filter;
             this.next = start();
         }
 
         private @Nullable Future<ByteBuffer> start() throws IOException {
-            Extent extent = extents.nextData();
+            BackupExtent extent = extents.nextData();
             return extent == null ? null : readAhead.submit(() -> ByteBuffer.wrap(reader.read(extent.object())));
         }
 

@@ -1,7 +1,7 @@
 package io.gq.cli.restore;
 
 import io.gq.cli.store.extent.ObjectReader;
-import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.load.BackupMetadata;
@@ -71,22 +71,22 @@ record RestorePlan(
 
     record Partition(Manifest.Partition saved, long endOffset, boolean withTables, boolean renamed) {
 
-        List<Extent> records() {
+        List<BackupExtent> records() {
             return saved.records().stream()
                     .filter(records -> records.firstOffset() < endOffset && records.endOffset() > saved.startOffset())
                     .toList();
         }
 
-        List<Extent> rows() {
+        List<BackupExtent> rows() {
             return withTables ? saved.rows() : List.of();
         }
 
-        Stream<Extent> extents() {
+        Stream<BackupExtent> extents() {
             return Stream.concat(records().stream(), rows().stream());
         }
 
         long bytes() {
-            return extents().mapToLong(Extent::dataBytes).sum();
+            return extents().mapToLong(BackupExtent::dataBytes).sum();
         }
     }
 
@@ -112,7 +112,7 @@ record RestorePlan(
         return topics.stream().filter(topic -> topic.action() != Action.NONE).toList();
     }
 
-    List<Extent> extents() {
+    List<BackupExtent> extents() {
         return pending().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .flatMap(Partition::extents)

@@ -1,10 +1,10 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.extent.ExtentCursor;
-import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.BackupExtentCursor;
+import io.gq.cli.store.extent.BackupExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
 import io.gq.cli.store.format.ObjectRef;
@@ -62,12 +62,13 @@ public final class BackupInflater {
                         topics)));
     }
 
-    private List<Extent> inflate(List<Extent> records) throws IOException {
-        ExtentWriter writer = new ExtentWriter(content -> put("page", content), ExtentWriter.Limits.DEFAULT, List.of());
-        ExtentCursor cursor = new ExtentCursor(reader, records);
-        for (Extent extent = cursor.nextData(); extent != null; extent = cursor.nextData()) {
+    private List<BackupExtent> inflate(List<BackupExtent> records) throws IOException {
+        BackupExtentWriter writer =
+                new BackupExtentWriter(content -> put("page", content), BackupExtentWriter.Limits.DEFAULT, List.of());
+        BackupExtentCursor cursor = new BackupExtentCursor(reader, records);
+        for (BackupExtent extent = cursor.nextData(); extent != null; extent = cursor.nextData()) {
             for (RecordBatch batch : RecordBatches.in(ByteBuffer.wrap(reader.read(extent.object())))) {
-                writer.add(Extent.ofRecords(
+                writer.add(BackupExtent.ofRecords(
                         put("records", batch.bytes()),
                         batch.baseOffset(),
                         batch.nextOffset(),

@@ -2,11 +2,11 @@ package io.gq.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.cli.store.extent.ExtentCursor;
-import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.BackupExtentCursor;
+import io.gq.cli.store.extent.BackupExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.objects.ObjectStore;
@@ -26,24 +26,24 @@ class CopiedRecordsTest {
 
     private static final String GROUP = "g";
 
-    private final List<Extent> data = new ArrayList<>();
+    private final List<BackupExtent> data = new ArrayList<>();
     private final List<ObjectRef> pages = new ArrayList<>();
     private ObjectStore store;
-    private List<Extent> paged;
+    private List<BackupExtent> paged;
     private long objects;
 
     @BeforeEach
     void write(@TempDir Path directory) throws IOException {
         store = new DirectoryStore(directory);
-        ExtentWriter writer = new ExtentWriter(
+        BackupExtentWriter writer = new BackupExtentWriter(
                 content -> {
                     pages.add(put("page", content));
                     return pages.get(pages.size() - 1);
                 },
-                new ExtentWriter.Limits(2, 2),
+                new BackupExtentWriter.Limits(2, 2),
                 List.of());
         for (int i = 0; i < 12; i++) {
-            data.add(Extent.ofRecords(put("records", ByteBuffer.allocate(1)), 10L * i, 10L * i + 10, 1, 0));
+            data.add(BackupExtent.ofRecords(put("records", ByteBuffer.allocate(1)), 10L * i, 10L * i + 10, 1, 0));
             writer.add(data.get(i));
         }
         paged = writer.finish();
@@ -94,12 +94,12 @@ class CopiedRecordsTest {
         copied.save();
     }
 
-    private List<Extent> usable(Optional<Manifest> base, long startOffset) throws IOException {
+    private List<BackupExtent> usable(Optional<Manifest> base, long startOffset) throws IOException {
         CopiedRecords copied = CopiedRecords.load(store, 2, base);
         copied.limitTo(StoredObjects.check(store, copied.extents()));
-        List<Extent> usable = new ArrayList<>();
-        ExtentCursor cursor = new ExtentCursor(ObjectReader.of(store), copied.usable(GROUP, startOffset));
-        for (Extent extent = cursor.nextData(); extent != null; extent = cursor.nextData()) {
+        List<BackupExtent> usable = new ArrayList<>();
+        BackupExtentCursor cursor = new BackupExtentCursor(ObjectReader.of(store), copied.usable(GROUP, startOffset));
+        for (BackupExtent extent = cursor.nextData(); extent != null; extent = cursor.nextData()) {
             usable.add(extent);
         }
         return usable;

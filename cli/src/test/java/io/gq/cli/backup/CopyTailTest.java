@@ -3,8 +3,8 @@ package io.gq.cli.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.store.format.Page;
 import io.gq.core.record.BatchThinning;
@@ -23,7 +23,7 @@ class CopyTailTest {
 
     @Test
     void shouldCompareEveryBatchOfTheLastObject() {
-        List<Extent> copy = List.of(object("abcd", 0, 2), object("abcd", 2, 4));
+        List<BackupExtent> copy = List.of(object("abcd", 0, 2), object("abcd", 2, 4));
 
         assertThat(matches(copy, "abcde")).isTrue();
         assertThat(matches(copy, "abxde")).isFalse();
@@ -31,7 +31,7 @@ class CopyTailTest {
 
     @Test
     void shouldLookPastObjectsThatHoldOnlyMarkers() {
-        List<Extent> copy = List.of(object("a--", 0, 2), object("a--", 2, 3));
+        List<BackupExtent> copy = List.of(object("a--", 0, 2), object("a--", 2, 3));
 
         assertThat(matches(copy, "a--b")).isTrue();
         assertThat(matches(copy, "x--b")).isFalse();
@@ -40,8 +40,8 @@ class CopyTailTest {
 
     @Test
     void shouldNotTrustWhatItCannotCompare() {
-        Extent records = object("ab-", 0, 2);
-        Extent page = new Page(List.of(records)).storedAs(records.object());
+        BackupExtent records = object("ab-", 0, 2);
+        BackupExtent page = new Page(List.of(records)).storedAs(records.object());
 
         assertThat(matches(List.of(records), "--c")).as("compacted").isFalse();
         assertThat(matches(List.of(page, object("ab-", 2, 3)), "ab-")).isFalse();
@@ -50,14 +50,14 @@ class CopyTailTest {
                 .isFalse();
     }
 
-    private static boolean matches(List<Extent> copy, String log) {
+    private static boolean matches(List<BackupExtent> copy, String log) {
         return CopyTail.matches(copy, 0, (from, to) -> batch(log, (int) from));
     }
 
-    private static Extent object(String log, int from, int to) {
+    private static BackupExtent object(String log, int from, int to) {
         ByteBuffer content = ByteBuffer.allocate(1000);
         IntStream.range(from, to).forEach(offset -> content.put(batch(log, offset)));
-        return Extent.ofRecords(
+        return BackupExtent.ofRecords(
                 ObjectRef.of(BackupLayout.data(1, "ab", from, "records"), content.flip()), from, to, TERM, 0);
     }
 

@@ -2,8 +2,8 @@ package io.gq.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.store.format.Page;
@@ -22,7 +22,7 @@ class IncrementTest {
     private static final int OBJECT_BYTES = 1_000_000;
     private static final int TERM = 3;
 
-    private final List<Extent> saved = List.of(object(0, 10, OBJECT_BYTES), object(10, 20, OBJECT_BYTES));
+    private final List<BackupExtent> saved = List.of(object(0, 10, OBJECT_BYTES), object(10, 20, OBJECT_BYTES));
 
     @Test
     void shouldReuseTheObjectsThatReachBackToTheLogStart() {
@@ -49,11 +49,11 @@ class IncrementTest {
 
     @Test
     void shouldNotMergeIntoAPage() {
-        List<Extent> small = IntStream.range(0, 2 * Increment.MERGE_OBJECTS)
+        List<BackupExtent> small = IntStream.range(0, 2 * Increment.MERGE_OBJECTS)
                 .mapToObj(i -> object(i, i + 1, 100))
                 .toList();
-        Extent page = new Page(small.subList(0, 2)).storedAs(small.get(0).object());
-        List<Extent> live =
+        BackupExtent page = new Page(small.subList(0, 2)).storedAs(small.get(0).object());
+        List<BackupExtent> live =
                 Stream.concat(Stream.of(page), small.stream().skip(2)).toList();
 
         assertThat(Increment.reusable(live, state(0, 30, 0, 0), OBJECT_BYTES, IncrementTest::same))
@@ -90,7 +90,7 @@ class IncrementTest {
 
     @Test
     void shouldBoundTheObjectsAndTheRewritesOfFrequentSmallIncrements() {
-        List<Extent> objects = new ArrayList<>();
+        List<BackupExtent> objects = new ArrayList<>();
         long written = 0;
         int bytesEach = 100;
         int points = 20_000;
@@ -107,7 +107,7 @@ class IncrementTest {
 
     @Test
     void shouldNotMergeObjectsWhoseTombstonesTheBrokerHasRemoved() {
-        List<Extent> small = new ArrayList<>(List.of(object(0, 1, OBJECT_BYTES)));
+        List<BackupExtent> small = new ArrayList<>(List.of(object(0, 1, OBJECT_BYTES)));
         for (int i = 1; i <= Increment.MERGE_OBJECTS; i++) {
             small.add(object(i, i + 1, 100));
         }
@@ -118,7 +118,7 @@ class IncrementTest {
                 .isEqualTo(small);
     }
 
-    private List<Extent> reusable(State state, LongFunction<RecordBatch> broker) {
+    private List<BackupExtent> reusable(State state, LongFunction<RecordBatch> broker) {
         return Increment.reusable(saved, state, OBJECT_BYTES, broker);
     }
 
@@ -126,8 +126,8 @@ class IncrementTest {
         return new State("g", TERM, 1, 0, start, end, end, cleanTo, tombstonesRemovedTo, 2L * OBJECT_BYTES);
     }
 
-    private static Extent object(long from, long to, int bytes) {
-        return Extent.ofRecords(
+    private static BackupExtent object(long from, long to, int bytes) {
+        return BackupExtent.ofRecords(
                 new ObjectRef(BackupLayout.data(1, "ab", from, "records"), bytes, 0),
                 from,
                 to,

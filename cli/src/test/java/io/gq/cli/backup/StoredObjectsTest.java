@@ -2,8 +2,8 @@ package io.gq.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.objects.ObjectStore;
 import io.gq.objects.FakeS3;
@@ -27,7 +27,7 @@ class StoredObjectsTest {
         ObjectRef object = ObjectRef.of(BackupLayout.data(1, "a", 1, "records"), ByteBuffer.allocate(1));
         store.put(object.name(), ByteBuffer.allocate(1));
         s3.transition(object.name(), storage);
-        Extent records = Extent.ofRecords(object, 0, 10, 1, 0);
+        BackupExtent records = BackupExtent.ofRecords(object, 0, 10, 1, 0);
 
         assertThat(StoredObjects.check(store, Stream.of(records)).has(records)).isEqualTo(reused);
     }

@@ -2,8 +2,8 @@ package io.gq.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.objects.ObjectStore;
@@ -96,9 +96,9 @@ class BackupVerifierTest {
     @Test
     void shouldReportMoreProblemsThanItRemembers() throws IOException {
         int count = BackupVerifier.PROBLEMS_REMEMBERED_MAX + 5;
-        List<Extent> missing = IntStream.range(0, count)
-                .mapToObj(i ->
-                        Extent.ofRecords(new ObjectRef(BackupLayout.data(1, "b", i, "records"), 1, 0), i, i + 1, 1, 0))
+        List<BackupExtent> missing = IntStream.range(0, count)
+                .mapToObj(i -> BackupExtent.ofRecords(
+                        new ObjectRef(BackupLayout.data(1, "b", i, "records"), 1, 0), i, i + 1, 1, 0))
                 .toList();
         Manifest.Partition partition = new Manifest.Partition(0, 0, count, 0, SampleBackup.SOURCE, missing, List.of());
         Manifest manifest = new Manifest(

@@ -2,11 +2,11 @@ package io.gq.cli.restore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.gq.cli.store.extent.ExtentCursor;
-import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.BackupExtentCursor;
+import io.gq.cli.store.extent.BackupExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
 import io.gq.cli.store.format.ObjectRef;
@@ -27,10 +27,10 @@ final class SampleBackup {
 
     static final Manifest.Source SOURCE = new Manifest.Source("group", 1, 1, 0);
 
-    private static final ExtentWriter.Limits LIMITS = new ExtentWriter.Limits(2, 2);
+    private static final BackupExtentWriter.Limits LIMITS = new BackupExtentWriter.Limits(2, 2);
 
     private final ObjectStore store;
-    private List<Extent> records = List.of();
+    private List<BackupExtent> records = List.of();
     private long sequence;
     private long objects;
 
@@ -42,13 +42,13 @@ final class SampleBackup {
     Manifest begin() throws IOException {
         long first = 10 * sequence++;
         long start = Math.max(0, first - 40);
-        ExtentWriter writer = new ExtentWriter(
+        BackupExtentWriter writer = new BackupExtentWriter(
                 content -> put("page", content),
                 LIMITS,
                 ObjectReader.of(store).splitAt(records, start).stream()
                         .filter(extent -> extent.endOffset() > start)
                         .toList());
-        writer.add(Extent.ofRecords(put("records", batch(Compression.NONE, first, 10)), first, first + 10, 1, 0));
+        writer.add(BackupExtent.ofRecords(put("records", batch(Compression.NONE, first, 10)), first, first + 10, 1, 0));
         records = writer.finish();
         ByteBuffer row =
                 ByteBuffer.allocate(9).putInt(1).put((byte) 'Q').putInt(0).flip();
@@ -64,7 +64,7 @@ final class SampleBackup {
                 0,
                 SOURCE,
                 records,
-                List.of(Extent.ofRows(put("rows", row), 0)));
+                List.of(BackupExtent.ofRows(put("rows", row), 0)));
         return new Manifest(
                 sequence,
                 sequence * 1000,
@@ -92,8 +92,8 @@ final class SampleBackup {
     List<String> objects(Manifest manifest) throws IOException {
         List<String> names = new ArrayList<>();
         manifest.clusterObjects().forEach(object -> names.add(object.name()));
-        ExtentCursor cursor = new ExtentCursor(ObjectReader.of(store), manifest.extents());
-        for (Extent extent = cursor.next(); extent != null; extent = cursor.next()) {
+        BackupExtentCursor cursor = new BackupExtentCursor(ObjectReader.of(store), manifest.extents());
+        for (BackupExtent extent = cursor.next(); extent != null; extent = cursor.next()) {
             names.add(extent.object().name());
             if (extent.holdsPage()) {
                 cursor.enter(extent);

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.Commands;
@@ -98,7 +98,7 @@ class StoreCommandsTest {
     void shouldRejectRecordsAtOtherOffsetsThanTheManifestStates() throws IOException {
         ObjectRef object = backup.put("records", SampleBackup.batch(Compression.NONE, 0, 9));
         Manifest.Partition partition = new Manifest.Partition(
-                0, 0, 10, 0, SampleBackup.SOURCE, List.of(Extent.ofRecords(object, 0, 10, 1, 0)), List.of());
+                0, 0, 10, 0, SampleBackup.SOURCE, List.of(BackupExtent.ofRecords(object, 0, 10, 1, 0)), List.of());
         Manifest manifest = new Manifest(
                 5, 0, "", 3, newest.metadata(), List.of(), List.of(new Manifest.Topic("logs", "", List.of(partition))));
 

@@ -71,7 +71,7 @@ public final class JobQueue implements AutoCloseable {
 
     /** Returns a view with a different request timeout. The default is 30 s. */
     public JobQueue within(Duration limit) {
-        return new JobQueue(runtime, name, Waits.bounded(limit));
+        return new JobQueue(runtime, name, TimeLimits.bounded(limit));
     }
 
     /**
@@ -338,7 +338,7 @@ public final class JobQueue implements AutoCloseable {
         }
         String foundKey = first.orElseThrow().key();
         Optional<JobStatus> last = calls.pollUntil(
-                Waits.bounded(limit),
+                TimeLimits.bounded(limit),
                 () -> lookup.one(id, foundKey.equals(id) || foundKey.isEmpty() ? key : foundKey),
                 ended);
         if (!ended.test(last)) {

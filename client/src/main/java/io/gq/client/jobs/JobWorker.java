@@ -174,7 +174,7 @@ public final class JobWorker implements AutoCloseable {
     public boolean drain(Duration timeout) throws InterruptedException {
         stop();
         QueueConsumer present = consumer;
-        return present == null || present.drain(Waits.bounded(timeout));
+        return present == null || present.drain(TimeLimits.bounded(timeout));
     }
 
     @Override
@@ -251,7 +251,7 @@ public final class JobWorker implements AutoCloseable {
 
         /** Sets the timeout of an attempt, for jobs without their own. By default there is none. */
         public Builder timeout(Duration time) {
-            timeout = Waits.bounded(time);
+            timeout = TimeLimits.bounded(time);
             return this;
         }
 

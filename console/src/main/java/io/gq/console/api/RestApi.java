@@ -51,7 +51,7 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         new ProduceResource(cluster, bulk).register(routes);
         JobsResource jobs = new JobsResource(cluster, changes);
         jobs.register(routes);
-        new BatchesResource(cluster, writer, jobs).register(routes);
+        new JobBatchesResource(cluster, writer, jobs).register(routes);
         records.register(routes);
         new SessionResource(cluster).register(routes);
         overview.register(routes);

@@ -13,7 +13,7 @@ import io.gq.kafka.api.ApiHandler;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaErrors;
 import io.gq.kafka.api.RequestContext;
-import io.gq.kafka.metadata.Isolation;
+import io.gq.kafka.metadata.CutOffMetadata;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,8 @@ record FindCoordinatorHandler(KafkaGroupService groups, TransactionService trans
                         FindCoordinatorHandler::failed)
                 .thenApply(found -> {
                     if (found.stream().anyMatch(one -> one.errorCode() == Errors.COORDINATOR_NOT_AVAILABLE.code())) {
-                        Isolation.of(cluster, context, ClusterService.NO_TOPICS).sendClientElsewhere(context);
+                        CutOffMetadata.of(cluster, context, ClusterService.NO_TOPICS)
+                                .sendClientElsewhere(context);
                     }
                     return batched ? new FindCoordinatorResponseData().setCoordinators(found) : single(found.get(0));
                 });

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One snapshot of the cluster's metadata, as the clients of one listener can use it. */
 final class ClusterView {
-    private final Isolation isolation;
+    private final CutOffMetadata cutOff;
     private final ClusterService.Metadata metadata;
     private final Map<NodeId, Broker> reachable = new TreeMap<>();
     private final Set<NodeId> alive = new HashSet<>();
@@ -40,9 +40,9 @@ final class ClusterView {
             List<Integer> inSync,
             List<Integer> offline) {}
 
-    private ClusterView(Isolation isolation) {
-        this.isolation = isolation;
-        this.metadata = isolation.metadata();
+    private ClusterView(CutOffMetadata cutOff) {
+        this.cutOff = cutOff;
+        this.metadata = cutOff.metadata();
         // A restarted broker can win an election before the controller has recorded that it is alive.
         for (ClusterService.TopicMetadata topic : metadata.topics()) {
             if (topic.topic() != null) {
@@ -75,15 +75,15 @@ final class ClusterView {
 
     /** Clients would take an empty response for an empty cluster, whereas a closed connection sends them to another broker. */
     private static ClusterView load(ClusterService cluster, RequestContext context, List<String> topics) {
-        ClusterView view = new ClusterView(Isolation.of(cluster, context, topics));
+        ClusterView view = new ClusterView(CutOffMetadata.of(cluster, context, topics));
         if (view.brokers().noneMatch(Broker::alive)) {
             throw new CloseConnectionException("no broker with this listener is known to be alive");
         }
         return view;
     }
 
-    Isolation isolation() {
-        return isolation;
+    CutOffMetadata cutOff() {
+        return cutOff;
     }
 
     String clusterId() {

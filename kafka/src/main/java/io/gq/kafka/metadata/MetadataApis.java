@@ -209,7 +209,7 @@ public final class MetadataApis {
                 for (TopicDescription.Partition described : topic.partitions()) {
                     ClusterView.Partition partition = view.partition(described);
                     if (described.leader() == null) {
-                        view.isolation().sendClientElsewhere(context);
+                        view.cutOff().sendClientElsewhere(context);
                     }
                     result.partitions()
                             .add(new MetadataResponsePartition()

@@ -1,12 +1,12 @@
 package io.gq.partition.machine;
 
 import io.gq.core.record.RecordBatch;
-import io.gq.partition.state.delay.DelayAudit;
+import io.gq.partition.state.delay.DelayRowValidator;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up the wrapped batches of a log, and remembers the latest. Not thread-safe. */
-final class LoggedPayloads implements DelayAudit.Payloads {
+final class LoggedPayloads implements DelayRowValidator.Payloads {
 
     private final PartitionView log;
     private @Nullable RecordBatch batch;

@@ -38,7 +38,7 @@ import io.gq.partition.state.delay.DelayTable;
 import io.gq.partition.state.half.HalfMessageTable;
 import io.gq.partition.state.level2.ContentTable;
 import io.gq.partition.state.load.LoadState;
-import io.gq.partition.state.load.TableAudit;
+import io.gq.partition.state.load.TableValidator;
 import io.gq.partition.state.producer.ProducerStateTable;
 import io.gq.partition.state.queue.QueueTable;
 import io.gq.partition.state.route.RouteTable;
@@ -490,9 +490,9 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         }
     }
 
-    /** As {@link TableAudit#checkAll}, for tables that are being loaded. Reads the disk. */
-    public void auditTables() {
-        TableAudit.checkAll(tables.rows(), appliedOffset(), new LoggedPayloads(this));
+    /** As {@link TableValidator#checkAll}, for tables that are being loaded. Reads the disk. */
+    public void validateTables() {
+        TableValidator.checkAll(tables.rows(), appliedOffset(), new LoggedPayloads(this));
     }
 
     /** The heap size of the row changes that {@link #export} has to copy; a checkpoint resets it. */

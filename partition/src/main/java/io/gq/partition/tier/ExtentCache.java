@@ -6,7 +6,7 @@ import io.gq.core.TopicId;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.tier.ExtentFooter.Chunk;
-import io.gq.partition.tier.LoadCache.Loader;
+import io.gq.partition.tier.RemoteReadCache.Loader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,20 +52,20 @@ public final class ExtentCache implements Closeable {
 
     private final CacheFile file;
     private final HeapChunks heap;
-    private final LoadCache<Key, ExtentFooter> footers;
-    private final LoadCache<Key, CachedChunk> chunks;
+    private final RemoteReadCache<Key, ExtentFooter> footers;
+    private final RemoteReadCache<Key, CachedChunk> chunks;
     private final int readAheadMax;
 
     /** @param threads wait for the store, and grow as needed */
     public ExtentCache(
             StorageFiles files, Path path, long bytesMax, Executor threads, Scheduler scheduler, LongSupplier nanoClock)
             throws IOException {
-        LoadQueue queue = new LoadQueue(threads);
+        RemoteReadQueue queue = new RemoteReadQueue(threads);
         int entriesMax = (int) Math.max(ENTRIES_MIN, Math.min(ENTRIES_MAX, bytesMax / BYTES_PER_ENTRY));
         this.file = new CacheFile(files, path, bytesMax);
         this.heap = new HeapChunks(Math.min(HEAP_BYTES_MAX, bytesMax / 2));
-        this.footers = new LoadCache<>(queue, scheduler, nanoClock, entriesMax, footer -> true);
-        this.chunks = new LoadCache<>(queue, scheduler, nanoClock, entriesMax, CachedChunk::isPresent);
+        this.footers = new RemoteReadCache<>(queue, scheduler, nanoClock, entriesMax, footer -> true);
+        this.chunks = new RemoteReadCache<>(queue, scheduler, nanoClock, entriesMax, CachedChunk::isPresent);
         this.readAheadMax = (int) Math.min(READ_AHEAD_CHUNKS_MAX, file.capacity() / ExtentWriter.CHUNK_BYTES / 4);
     }
 

@@ -229,7 +229,7 @@ class PartitionWorkload implements SimulatedGroup.Workload {
         for (StateMachine machine : machines) {
             check(partition(machine));
             if (!partition(machine).loadState().partial()) {
-                partition(machine).auditTables(); // a restore must accept whatever a partition can hold
+                partition(machine).validateTables(); // a restore must accept whatever a partition can hold
             }
         }
     }

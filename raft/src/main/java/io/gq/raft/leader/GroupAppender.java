@@ -72,7 +72,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private final PeerLink link;
     private final boolean together;
     private final long commitDelayMs;
-    private final Turns turns;
+    private final AppenderTurns turns;
     private final TurnTimer timer;
 
     private final Queue<Object> inbox = new ConcurrentLinkedQueue<>();
@@ -83,8 +83,8 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private final EntryReader entries;
     private final SnapshotRequest snapshot;
     private final IdleFollower idle;
-    private final UntoldCommit untold;
-    private @Nullable PartingSearch search;
+    private final PendingCommitNotice commitNotice;
+    private @Nullable DivergenceSearch search;
     private boolean asked;
     private boolean holdingBack;
     private boolean delayed;
@@ -115,14 +115,14 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                 ms -> window.delay(link.nanoTime(), ms));
         RaftProperties properties = division.getRaftServer().getProperties();
         this.commitDelayMs = properties.getLong(COMMIT_DELAY_MS_KEY, 0L);
-        this.untold = new UntoldCommit(commitDelayMs);
+        this.commitNotice = new PendingCommitNotice(commitDelayMs);
         this.entries = new EntryReader(
                 division,
                 RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties).getSize(),
                 this::readWaitMs);
         this.together = RaftServerConfigKeys.Rpc.timeoutMin(properties).toLong(TimeUnit.MILLISECONDS)
                 >= TOGETHER_TIMEOUT_MIN_MS;
-        this.turns = new Turns(link.loop(), catchUp, this::takeTurn);
+        this.turns = new AppenderTurns(link.loop(), catchUp, this::takeTurn);
         this.timer = new TurnTimer(link.loop(), this::notifyLogAppender);
     }
 
@@ -387,7 +387,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         }
         asked = true;
         idle.sent(request);
-        untold.carried();
+        commitNotice.carried();
         getFollower().updateLastRpcSendTime(heartbeat);
         link.append(request, new PeerLink.Reply() {
             @Override
@@ -489,7 +489,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         long matched = follower.getMatchIndex();
         long agreed = Math.max(getRaftLog().getStartIndex(), Math.max(matched, reply.getFollowerCommit()) + 1);
         if (agreed < told && told < first) {
-            search = new PartingSearch(agreed, told);
+            search = new DivergenceSearch(agreed, told);
             goOn(search);
         } else {
             newEpoch();
@@ -499,10 +499,10 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         }
     }
 
-    private void goOn(PartingSearch parting) {
+    private void goOn(DivergenceSearch divergence) {
         newEpoch();
-        getFollower().setNextIndex(parting.place());
-        if (parting.isOver()) {
+        getFollower().setNextIndex(divergence.place());
+        if (divergence.isOver()) {
             search = null;
         }
     }
@@ -536,7 +536,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
     private void newEpoch() {
         window.newEpoch();
-        untold.lost();
+        commitNotice.lost();
         asked = false;
     }
 
@@ -561,7 +561,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     /** A follower commits only what it has flushed, so the notice waits for its responses. Without a notice, the usual delay applies. */
     private void notifyReaders() {
         if (!hasPendingDataRequests()
-                && untold.isUnknown(
+                && commitNotice.isUnknown(
                         getRaftLog().getLastCommittedIndex(), getFollower().getCommitIndex())) {
             tellByNotice();
         }
@@ -570,10 +570,11 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     /** While entries are on their way an empty append may not name a commit, and the next one with entries will. */
     private boolean isToTell() {
         if (hasPendingDataRequests()) {
-            untold.carried();
+            commitNotice.carried();
             return false;
         }
-        return untold.isDue(getRaftLog().getLastCommittedIndex(), getFollower().getCommitIndex());
+        return commitNotice.isDue(
+                getRaftLog().getLastCommittedIndex(), getFollower().getCommitIndex());
     }
 
     /** Together with what the others of this connection have to tell, instead of by an append of its own; false where that cannot be. */
@@ -588,7 +589,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                 getServer().getInfo().getCurrentTerm(),
                 entry.getIndex(),
                 entry.getTerm()));
-        untold.told(commit);
+        commitNotice.told(commit);
         return true;
     }
 
@@ -601,7 +602,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             return Admission.THROTTLE_POLL.toMillis();
         }
         long wait = Math.max(1, getHeartbeatWaitTimeMs());
-        return untold.waits() ? Math.min(wait, commitDelayMs) : wait;
+        return commitNotice.waits() ? Math.min(wait, commitDelayMs) : wait;
     }
 
     private void arm(long ms) {

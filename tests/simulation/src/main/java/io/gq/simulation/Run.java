@@ -7,7 +7,7 @@ import io.gq.simulation.workload.Client;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.Workloads;
-import io.gq.simulation.workload.admin.ClusterAudit;
+import io.gq.simulation.workload.admin.FinalClusterCheck;
 import io.gq.simulation.workload.admin.Superuser;
 import io.gq.simulation.workload.produce.ReplicatedWorkload;
 import io.gq.simulation.world.SimulatedProcess;
@@ -105,7 +105,7 @@ final class Run {
 
         workloads.forEach((name, workload) -> stage.spawn(name, workload::verify));
         stage.awaitActors(PROGRESS_MAX);
-        stage.spawn("audit", new ClusterAudit(stage));
+        stage.spawn("final-check", new FinalClusterCheck(stage));
         stage.awaitActors(PROGRESS_MAX);
         awaitStoreEqualsCatalogues();
         awaitReady();

@@ -51,7 +51,7 @@ enum PlantedFault {
             "DUPLICATE"),
     BATCH_IS_COUNTED_ONCE(
             "broker",
-            "queues/BatchDuty",
+            "queues/JobBatchDuty",
             "first.entrySet().retainAll(byName(candidates, again).entrySet());",
             "",
             "batches",

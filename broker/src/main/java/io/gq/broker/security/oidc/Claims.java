@@ -44,7 +44,7 @@ record Claims(JsonNode json) {
     }
 
     /** Applies every rule except that the token has not expired, which the caller checks at each use. */
-    Identity identify(Issuer issuer, String key, List<String> audiences, Instant now) {
+    JwtIdentity identify(Issuer issuer, String key, List<String> audiences, Instant now) {
         if (!isFor(audiences)) {
             throw unexpected("aud", json.path("aud"), "one of " + audiences);
         }
@@ -67,7 +67,7 @@ record Claims(JsonNode json) {
             }
         });
         String user = name(issuer, issuer.userClaim(), json.at(issuer.userClaim()));
-        return new Identity(issuer, key, user, roles(issuer), expiry);
+        return new JwtIdentity(issuer, key, user, roles(issuer), expiry);
     }
 
     /** The rules that an ID token must meet besides those of its issuer. */

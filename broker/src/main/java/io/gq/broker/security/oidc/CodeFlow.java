@@ -67,7 +67,7 @@ public final class CodeFlow {
                         document -> new Started(messages.authorizationRequest(document, pending), pending.cookie())));
     }
 
-    public CompletableFuture<Identity> finish(String cookie, Map<String, String> response) {
+    public CompletableFuture<JwtIdentity> finish(String cookie, Map<String, String> response) {
         return explained(completedFuture(cookie)
                 .thenApply(same -> pendings.resume(cookie, response.getOrDefault("state", "")))
                 .thenCompose(pending -> redeem(pending, messages.code(response))
@@ -76,7 +76,7 @@ public final class CodeFlow {
     }
 
     /** An issuer from the REST API, a restore or an earlier version has not passed the same check in the CLI. */
-    private Identity checkUserClaim(Identity identity) {
+    private JwtIdentity checkUserClaim(JwtIdentity identity) {
         UserClaims.warning(identity.issuer())
                 .ifPresent(warning -> LOG.warn(
                         "ambiguous user claim issuer={} user={}: {}",

@@ -78,7 +78,7 @@ public final class IssuerKeys {
     }
 
     /** Whether the key that proved an identity may still be used. */
-    boolean trusts(Identity identity) {
+    boolean trusts(JwtIdentity identity) {
         KeyRing ring = rings.get(KeySource.of(identity.issuer()));
         return ring != null && ring.current().contains(identity.key());
     }

@@ -24,7 +24,7 @@ public final class TokenVerifier {
     /** Of the cached tokens together. A token's length bounds the size of its identity. */
     private static final long CACHED_LENGTH_MAX = 8 << 20;
 
-    private record Cached(Identity identity, int length) {}
+    private record Cached(JwtIdentity identity, int length) {}
 
     private final Supplier<SecurityImage> images;
     private final IssuerKeys keys;
@@ -60,9 +60,9 @@ public final class TokenVerifier {
     }
 
     /** @throws TokenRejectedException also if the token's key has yet to be fetched */
-    public Identity verify(String text) {
+    public JwtIdentity verify(String text) {
         String digest = digest(text);
-        Identity identity =
+        JwtIdentity identity =
                 cached(digest).filter(known -> objection(known).isEmpty()).orElse(null);
         if (identity == null) {
             SignedToken token = SignedToken.parse(text);
@@ -78,12 +78,12 @@ public final class TokenVerifier {
     }
 
     /** As {@link #verify}, but waits for a fetch of the keys that is running or may start now. */
-    public CompletableFuture<Identity> verifyAfterFetch(String text) {
+    public CompletableFuture<JwtIdentity> verifyAfterFetch(String text) {
         return afterFetch(text, () -> verify(text));
     }
 
     /** Verifies the ID token of one sign-in. It stays out of the cache, which holds what {@link #verify} accepts. */
-    CompletableFuture<Identity> verifyIdToken(String text, ConsoleClient client, String nonce) {
+    CompletableFuture<JwtIdentity> verifyIdToken(String text, ConsoleClient client, String nonce) {
         return afterFetch(text, () -> {
             SignedToken token = SignedToken.parse(text);
             token.claims().checkSignIn(client, nonce);
@@ -98,7 +98,7 @@ public final class TokenVerifier {
     }
 
     /** Why the token that proved an identity would have to be verified again, if it would. */
-    public Optional<String> objection(Identity identity) {
+    public Optional<String> objection(JwtIdentity identity) {
         if (images.get()
                 .issuer(identity.issuer().alias())
                 .filter(identity.issuer()::equals)
@@ -108,7 +108,7 @@ public final class TokenVerifier {
         return keys.trusts(identity) ? Optional.empty() : Optional.of("the token's signing key is no longer valid");
     }
 
-    private CompletableFuture<Identity> afterFetch(String text, Supplier<Identity> verification) {
+    private CompletableFuture<JwtIdentity> afterFetch(String text, Supplier<JwtIdentity> verification) {
         try {
             return CompletableFuture.completedFuture(verification.get());
         } catch (TokenRejectedException e) {
@@ -121,7 +121,7 @@ public final class TokenVerifier {
         }
     }
 
-    private Identity unexpired(Identity identity) {
+    private JwtIdentity unexpired(JwtIdentity identity) {
         if (!clock.instant().isBefore(identity.acceptedUntil())) {
             throw new TokenRejectedException(
                     Kind.OUTDATED, "the token of " + identity.user() + " expired at " + identity.expiry());
@@ -155,7 +155,7 @@ public final class TokenVerifier {
                 + (known.isEmpty() ? "an issuer that was added with gq-admin set-issuer" : "one of " + known) + ")");
     }
 
-    private synchronized Optional<Identity> cached(String digest) {
+    private synchronized Optional<JwtIdentity> cached(String digest) {
         return Optional.ofNullable(cache.get(digest)).map(Cached::identity);
     }
 

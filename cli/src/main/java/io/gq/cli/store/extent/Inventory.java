@@ -1,8 +1,8 @@
 package io.gq.cli.store.extent;
 
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.Parallel;
 import io.gq.core.io.IoConsumer;
@@ -72,7 +72,7 @@ public final class Inventory implements AutoCloseable {
     }
 
     /** Declares objects, extents and everything in their pages. Fails if a page is missing or corrupt. */
-    public void need(List<ObjectRef> objects, List<Extent> roots) throws IOException {
+    public void need(List<ObjectRef> objects, List<BackupExtent> roots) throws IOException {
         for (ObjectRef object : objects) {
             add(new Need(object, -1, 0));
         }
@@ -86,11 +86,11 @@ public final class Inventory implements AutoCloseable {
     }
 
     /** @param corruptPages is called on several threads */
-    public void need(List<Extent> roots, CorruptPageHandler corruptPages) throws IOException {
+    public void need(List<BackupExtent> roots, CorruptPageHandler corruptPages) throws IOException {
         ObjectReader reader = ObjectReader.of(store);
         Parallel.forEach(IntStream.range(0, roots.size()).boxed().toList(), THREADS, root -> {
-            ExtentCursor cursor = new ExtentCursor(reader, List.of(roots.get(root)));
-            for (Extent extent = cursor.next(); extent != null; extent = cursor.next()) {
+            BackupExtentCursor cursor = new BackupExtentCursor(reader, List.of(roots.get(root)));
+            for (BackupExtent extent = cursor.next(); extent != null; extent = cursor.next()) {
                 Need need = new Need(extent.object(), root, extent.firstOffset());
                 add(need);
                 try {

@@ -1,7 +1,7 @@
 package io.gq.cli.store.extent;
 
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.CorruptBackupException;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.store.format.Page;
 import io.gq.core.objects.ArchivedObjectException;
@@ -39,14 +39,14 @@ public interface ObjectReader {
     }
 
     /** Returns the extents in a page. */
-    default List<Extent> open(Extent page) throws IOException {
+    default List<BackupExtent> open(BackupExtent page) throws IOException {
         return Page.decode(page, read(page.object())).extents();
     }
 
     /** Opens the pages that extend to both sides of the offset, so that a filter on it keeps or drops exactly the right data. */
-    default List<Extent> splitAt(List<Extent> extents, long offset) throws IOException {
-        List<Extent> split = new ArrayList<>();
-        for (Extent extent : extents) {
+    default List<BackupExtent> splitAt(List<BackupExtent> extents, long offset) throws IOException {
+        List<BackupExtent> split = new ArrayList<>();
+        for (BackupExtent extent : extents) {
             if (extent.holdsPage() && extent.firstOffset() < offset && offset < extent.endOffset()) {
                 split.addAll(splitAt(open(extent), offset));
             } else {
@@ -57,8 +57,8 @@ public interface ObjectReader {
     }
 
     /** Opens the last page of each level, so that the list ends in data, and those pages can be filled further. */
-    default List<Extent> openEnd(List<Extent> extents) throws IOException {
-        List<Extent> opened = new ArrayList<>(extents);
+    default List<BackupExtent> openEnd(List<BackupExtent> extents) throws IOException {
+        List<BackupExtent> opened = new ArrayList<>(extents);
         while (!opened.isEmpty() && opened.get(opened.size() - 1).holdsPage()) {
             opened.addAll(open(opened.remove(opened.size() - 1)));
         }

@@ -76,18 +76,18 @@ public record Manifest(
             long endOffset,
             long timestampMs,
             Source source,
-            List<Extent> records,
-            List<Extent> rows) {
+            List<BackupExtent> records,
+            List<BackupExtent> rows) {
 
         public Partition {
             records = List.copyOf(records);
             rows = List.copyOf(rows);
-            Extent.checkContiguous(rows, 0);
+            BackupExtent.checkContiguous(rows, 0);
             if (!records.isEmpty()) {
-                Extent.checkContiguous(
+                BackupExtent.checkContiguous(
                         records, Math.min(startOffset, records.get(0).firstOffset()));
             }
-            long next = Extent.endOf(records, startOffset);
+            long next = BackupExtent.endOf(records, startOffset);
             if (startOffset < 0 || endOffset < startOffset || next != endOffset) {
                 throw new IllegalArgumentException("offsets of partition " + partition + ": " + startOffset + " to "
                         + endOffset + " (expected: the range of its records, which end at " + next + ")");
@@ -95,16 +95,16 @@ public record Manifest(
         }
 
         /** Returns this partition with the same data in other pages. */
-        public Partition withExtents(List<Extent> newRecords, List<Extent> newRows) {
+        public Partition withExtents(List<BackupExtent> newRecords, List<BackupExtent> newRows) {
             return new Partition(partition, startOffset, endOffset, timestampMs, source, newRecords, newRows);
         }
 
-        public Stream<Extent> extents() {
+        public Stream<BackupExtent> extents() {
             return Stream.concat(records.stream(), rows.stream());
         }
 
         public long bytes() {
-            return extents().mapToLong(Extent::dataBytes).sum();
+            return extents().mapToLong(BackupExtent::dataBytes).sum();
         }
     }
 
@@ -120,7 +120,7 @@ public record Manifest(
         return topics.stream().flatMap(topic -> topic.partitions().stream());
     }
 
-    public List<Extent> extents() {
+    public List<BackupExtent> extents() {
         return partitions().flatMap(Partition::extents).toList();
     }
 

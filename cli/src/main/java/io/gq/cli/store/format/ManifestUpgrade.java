@@ -34,8 +34,8 @@ final class ManifestUpgrade extends JsonDeserializer<Manifest.Partition> {
 
     private record Records(ObjectRef object, long firstOffset, long endOffset, int lastTerm, int lastCrc) {
 
-        Extent toExtent() {
-            return Extent.ofRecords(object, firstOffset, endOffset, lastTerm, lastCrc);
+        BackupExtent toExtent() {
+            return BackupExtent.ofRecords(object, firstOffset, endOffset, lastTerm, lastCrc);
         }
     }
 
@@ -57,9 +57,9 @@ final class ManifestUpgrade extends JsonDeserializer<Manifest.Partition> {
     @Override
     public Manifest.Partition deserialize(JsonParser json, DeserializationContext context) throws IOException {
         Partition old = context.readValue(json, Partition.class);
-        List<Extent> rows = new ArrayList<>();
+        List<BackupExtent> rows = new ArrayList<>();
         for (ObjectRef object : old.rows()) {
-            rows.add(Extent.ofRows(object, Extent.endOf(rows, 0)));
+            rows.add(BackupExtent.ofRows(object, BackupExtent.endOf(rows, 0)));
         }
         return new Manifest.Partition(
                 old.partition(),

@@ -7,36 +7,36 @@ import java.util.List;
  *
  * @param extents at least one; contiguous and of the same level
  */
-public record Page(List<Extent> extents) {
+public record Page(List<BackupExtent> extents) {
 
     public Page {
         extents = List.copyOf(extents);
-        if (extents.stream().mapToInt(Extent::level).distinct().count() != 1) {
+        if (extents.stream().mapToInt(BackupExtent::level).distinct().count() != 1) {
             throw new IllegalArgumentException(
                     "extents: " + extents.size() + " (expected: at least one, all of the same level)");
         }
-        Extent.checkContiguous(extents, extents.get(0).firstOffset());
+        BackupExtent.checkContiguous(extents, extents.get(0).firstOffset());
     }
 
     /** Returns the extent that refers to this page once it is stored as that object. */
-    public Extent storedAs(ObjectRef object) {
-        Extent first = extents.get(0);
-        return new Extent(
+    public BackupExtent storedAs(ObjectRef object) {
+        BackupExtent first = extents.get(0);
+        return new BackupExtent(
                 object,
                 first.firstOffset(),
-                Extent.endOf(extents, 0),
+                BackupExtent.endOf(extents, 0),
                 0,
                 0,
                 first.level() + 1,
-                Extent.dataBytes(extents));
+                BackupExtent.dataBytes(extents));
     }
 
     /** Decodes the page of an extent, and checks that it holds what the extent states. */
-    public static Page decode(Extent extent, byte[] content) throws CorruptBackupException {
+    public static Page decode(BackupExtent extent, byte[] content) throws CorruptBackupException {
         String name = extent.object().name();
         Page page = ManifestCodec.decode(name, content, Page.class);
         if (page.extents.get(0).level() != extent.level() - 1
-                || Extent.dataBytes(page.extents) != extent.dataBytes()
+                || BackupExtent.dataBytes(page.extents) != extent.dataBytes()
                 || !page.storedAs(extent.object()).equals(extent)) {
             throw new CorruptBackupException(
                     name,

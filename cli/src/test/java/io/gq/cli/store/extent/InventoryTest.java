@@ -2,8 +2,8 @@ package io.gq.cli.store.extent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.objects.ObjectStore;
 import io.gq.objects.DirectoryStore;
@@ -36,23 +36,23 @@ class InventoryTest {
         }
         store.put(object(1).name(), ByteBuffer.allocate(OBJECT_BYTES));
         store.put(object(2).name(), ByteBuffer.allocate(OBJECT_BYTES - 1));
-        ExtentWriter writer = new ExtentWriter(
+        BackupExtentWriter writer = new BackupExtentWriter(
                 content -> {
                     ObjectRef page =
                             ObjectRef.of(BackupLayout.data(1, "a", content.hashCode() & 0xffffffffL, "page"), content);
                     store.put(page.name(), content);
                     return page;
                 },
-                ExtentWriter.Limits.DEFAULT,
+                BackupExtentWriter.Limits.DEFAULT,
                 List.of());
         List<Inventory.Need> expected = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            writer.add(Extent.ofRecords(object(i), i, i + 1, 1, 0));
+            writer.add(BackupExtent.ofRecords(object(i), i, i + 1, 1, 0));
             if (i != 1) {
                 expected.add(new Inventory.Need(object(i), count == 10 ? i : 0, i));
             }
         }
-        List<Extent> roots = writer.finish();
+        List<BackupExtent> roots = writer.finish();
 
         List<Inventory.Need> missing = new ArrayList<>();
         try (Inventory inventory = new Inventory(store)) {

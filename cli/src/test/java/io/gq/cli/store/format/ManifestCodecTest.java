@@ -80,7 +80,7 @@ class ManifestCodecTest {
             throws IOException {
         byte[] stored = gzip(GOLDEN_PAGE);
         ObjectRef object = ObjectRef.of(BackupLayout.data(1, "ab", 1, "page"), ByteBuffer.wrap(stored));
-        Extent extent = new Extent(object, first, end, 0, 0, level, dataBytes);
+        BackupExtent extent = new BackupExtent(object, first, end, 0, 0, level, dataBytes);
 
         if (agrees) {
             byte[] encoded = ManifestCodec.encode(Page.decode(extent, stored));

@@ -34,7 +34,7 @@ public final class LoadProposer {
     private final LeaderContext leader;
     private final PartitionAppender appender;
     private final Executor reads;
-    private @Nullable Audit audit; // guarded by this
+    private @Nullable Validation validation; // guarded by this
 
     /**
      * The offsets from {@code expectedEnd} to {@code endOffset}. Those that no batch covers become empty batches.
@@ -50,7 +50,7 @@ public final class LoadProposer {
     public record Progress(long startOffset, long endOffset, long rows, boolean complete) {}
 
     /** The check of the tables as they were in one state. A large one can outlast a request, whose retry then shares it. */
-    private record Audit(LoadState state, CompletableFuture<Void> result) {}
+    private record Validation(LoadState state, CompletableFuture<Void> result) {}
 
     /** @param reads may wait for the disk */
     public LoadProposer(LeaderContext leader, PartitionAppender appender, Executor reads) {
@@ -122,10 +122,10 @@ public final class LoadProposer {
                 ? CompletableFuture.completedFuture(null)
                 : propose(new LoadRows(all.endOffset(), all.firstRow(), all.received(), false, all.rows()));
         LoadRows completion = new LoadRows(all.endOffset(), all.firstRow() + all.received(), 0, true, List.of());
-        return stored.thenCompose(done -> audited(completion)).thenCompose(done -> propose(completion));
+        return stored.thenCompose(done -> validated(completion)).thenCompose(done -> propose(completion));
     }
 
-    private synchronized CompletableFuture<Void> audited(LoadRows completion) {
+    private synchronized CompletableFuture<Void> validated(LoadRows completion) {
         LoadState state = machine.loadState();
         if (state.complete() || completion.firstRow() == 0) {
             return CompletableFuture.completedFuture(null); // nothing unchecked can be activated
@@ -135,15 +135,17 @@ public final class LoadProposer {
             leader.checkLeads();
             throw new BrokerException(ErrorCode.LOAD_MISMATCH, mismatch);
         }
-        if (audit == null || !audit.state().equals(state) || audit.result().isCompletedExceptionally()) {
-            audit = new Audit(state, CompletableFuture.runAsync(this::auditTables, reads));
+        if (validation == null
+                || !validation.state().equals(state)
+                || validation.result().isCompletedExceptionally()) {
+            validation = new Validation(state, CompletableFuture.runAsync(this::validateTables, reads));
         }
-        return audit.result();
+        return validation.result();
     }
 
-    private void auditTables() {
+    private void validateTables() {
         try {
-            machine.auditTables();
+            machine.validateTables();
         } catch (BrokerException e) {
             // Another loader may have completed the partition, and the tables have then changed during the check.
             if (!machine.loadState().complete()) {

@@ -165,7 +165,7 @@ final class Backlog {
     boolean enter(boolean demanded) {
         long start = draft.view().head().next();
         long capacity = queue.backlogCapacity(draft.view(), demanded);
-        LaneRoutes lanes = new LaneRoutes(draft);
+        LaneCategories lanes = new LaneCategories(draft);
         while (draft.bytes() < MARKS_BYTES_MAX) {
             Run run = peek(capacity, READ_BYTES);
             if (run == null || draft.bytes() >= MARKS_BYTES_MAX) {
@@ -191,7 +191,7 @@ final class Backlog {
                     marks,
                     queue.level3() ? KeyLimits.NONE : draft.layout.keys()));
             if (!admitted) {
-                draft.add(new QueueStep.GiveUp(OffsetRange.of(run.from() + marks.size() - 1), LaneRoutes.TOO_MANY));
+                draft.add(new QueueStep.GiveUp(OffsetRange.of(run.from() + marks.size() - 1), LaneCategories.TOO_MANY));
             }
             capacity -= marks.size();
             if (draft.bytes() >= MARKS_BYTES_MAX || run.from() + marks.size() >= draft.endOffset) {

@@ -164,7 +164,7 @@ final class EntryDraft {
     /** The task ends at evicted records that it cannot read now, and keeps its earlier steps. */
     void stopAt(RemoteReadException cause) {
         if (cause instanceof NotLocalException load) {
-            queue.loads().await(load);
+            queue.remoteRead().await(load);
         } else {
             unreadable = cause;
         }

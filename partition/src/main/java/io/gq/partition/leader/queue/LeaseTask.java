@@ -4,14 +4,14 @@ import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.partition.state.queue.Category;
+import io.gq.partition.state.queue.CategoryFilter;
 import io.gq.partition.state.queue.Delivery;
 import io.gq.partition.state.queue.KeyLimits;
 import io.gq.partition.state.queue.Mark;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
-import io.gq.partition.state.queue.Route;
-import io.gq.partition.state.queue.RouteFilter;
 import io.gq.partition.tier.RemoteReadException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -94,9 +94,10 @@ final class LeaseTask {
     }
 
     private void takeReady() {
-        ReadyCursor cursor = new ReadyCursor(draft, new RouteFilter(request.tags(), types, !holdsSuspect), recordsLeft);
+        ReadyCursor cursor =
+                new ReadyCursor(draft, new CategoryFilter(request.tags(), types, !holdsSuspect), recordsLeft);
         while (wantsMore()) {
-            Route.Head head = cursor.peek(!holdsSuspect);
+            Category.Head head = cursor.peek(!holdsSuspect);
             if (head != null && queue.largeBatches().holdsBack(head.offset())) {
                 recordsLeft = 0; // the backlog must not overtake this record
                 return;

@@ -30,10 +30,10 @@ record QueueContext(
         boolean level3,
         boolean uncommitted,
         VerifiedBatches verified,
-        RouteTurns turns,
+        CategoryRotation rotation,
         BacklogSize backlog,
         LargeBatchGate largeBatches,
-        AwaitedLoad loads) {
+        AwaitedRemoteRead remoteRead) {
 
     private static final int EVICTED_WINDOW_RECORDS = 100_000;
 

@@ -62,12 +62,12 @@ public final class QueueLeader implements QueueReader {
     private final EntryPipeline pipeline;
     private final TailDelivery tailDelivery;
     private final LetterLedger letters;
-    private final BatchLedger batches;
+    private final JobBatchLedger batches;
     private final BacklogSize backlogSize;
     private final LargeBatchGate largeBatches;
-    private final AwaitedLoad loads;
+    private final AwaitedRemoteRead remoteRead;
     private final VerifiedBatches verified = new VerifiedBatches();
-    private final RouteTurns turns = new RouteTurns();
+    private final CategoryRotation rotation = new CategoryRotation();
     private final DeliveryStats stats = new DeliveryStats();
     private final LeaseExpiry expiry = new LeaseExpiry();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -122,13 +122,13 @@ public final class QueueLeader implements QueueReader {
         this.outside = outside;
         this.backlogSize = new BacklogSize(machine);
         this.largeBatches = new LargeBatchGate(outside.fetchBudget(), outside.reads(), this::wake);
-        this.loads = new AwaitedLoad(outside.reads(), this::wake);
+        this.remoteRead = new AwaitedRemoteRead(outside.reads(), this::wake);
         this.throttle = new FixedShare(policy.limits(), partition, partitions);
         this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
         this.startNs = outside.nanoTime().getAsLong();
         this.leader = new LeaderContext(machine, group, outside.clock());
         this.pipeline = new EntryPipeline(leader, outside, this::newDraft, this::applied, this::wake);
-        this.batches = new BatchLedger(this::context, pipeline, leader);
+        this.batches = new JobBatchLedger(this::context, pipeline, leader);
         this.letters = new LetterLedger(this::context, pipeline, appender, outside.agreedMs());
         this.tailDelivery = new TailDelivery(pipeline, this::context, this::logTimeMs, () -> {
             if (!listeners.isEmpty()) {
@@ -308,7 +308,7 @@ public final class QueueLeader implements QueueReader {
         return new JobLookup(context(), logTimeMs(), outside.clock().millis());
     }
 
-    public BatchLedger batches() {
+    public JobBatchLedger batches() {
         return batches;
     }
 
@@ -517,10 +517,10 @@ public final class QueueLeader implements QueueReader {
                 machine.level3(),
                 uncommitted,
                 verified,
-                turns,
+                rotation,
                 backlogSize,
                 largeBatches,
-                loads);
+                remoteRead);
     }
 
     private long logTimeMs() {

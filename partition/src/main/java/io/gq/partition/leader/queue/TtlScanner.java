@@ -1,11 +1,11 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.partition.state.queue.Category;
+import io.gq.partition.state.queue.CategoryFilter;
 import io.gq.partition.state.queue.Delivery;
 import io.gq.partition.state.queue.Mark;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueStep;
-import io.gq.partition.state.queue.Route;
-import io.gq.partition.state.queue.RouteFilter;
 import io.gq.partition.tier.RemoteReadException;
 import java.time.Duration;
 import java.util.Objects;
@@ -62,8 +62,8 @@ final class TtlScanner {
     }
 
     private void scanReady() {
-        ReadyCursor cursor = new ReadyCursor(draft, RouteFilter.ALL, RECORDS_MAX);
-        for (Route.Head head = cursor.peek(true); head != null && hasCapacity(); head = cursor.peek(true)) {
+        ReadyCursor cursor = new ReadyCursor(draft, CategoryFilter.ALL, RECORDS_MAX);
+        for (Category.Head head = cursor.peek(true); head != null && hasCapacity(); head = cursor.peek(true)) {
             Delivery delivery = Objects.requireNonNull(draft.view().delivery(head.offset(), Delivery.State.UNLEASED));
             if (!draft.log.options(head.offset(), delivery.mark()).isExpired(draft.wallMs)) {
                 return;

@@ -62,10 +62,10 @@ public final class TierLeader {
     private final Repair repair;
     private final Eviction eviction;
     private final ObjectCollector collector;
-    private final Activity uploading;
-    private final Activity repairing;
-    private final Activity evicting;
-    private final Activity deleting;
+    private final RetriedStep uploading;
+    private final RetriedStep repairing;
+    private final RetriedStep evicting;
+    private final RetriedStep deleting;
 
     /** The log start as it was at {@link #observedMs}, and one that is older than the deletion delay. */
     private long observedStart;
@@ -92,10 +92,10 @@ public final class TierLeader {
         this.repair = new Repair(machine, new Uploader(leader, term, outside), outside.uploads());
         this.eviction = new Eviction(leader, outside, relocate);
         this.collector = new ObjectCollector(leader, outside.deletions());
-        this.repairing = new Activity("repair", machine.group(), wake);
-        this.uploading = new Activity("upload", machine.group(), wake);
-        this.evicting = new Activity("evict", machine.group(), wake);
-        this.deleting = new Activity("delete", machine.group(), wake);
+        this.repairing = new RetriedStep("repair", machine.group(), wake);
+        this.uploading = new RetriedStep("upload", machine.group(), wake);
+        this.evicting = new RetriedStep("evict", machine.group(), wake);
+        this.deleting = new RetriedStep("delete", machine.group(), wake);
     }
 
     /**
@@ -199,7 +199,7 @@ public final class TierLeader {
         return name != null
                 ? describe(name)
                 : Stream.of(uploading, repairing, evicting, deleting)
-                        .map(Activity::failure)
+                        .map(RetriedStep::failure)
                         .filter(failure -> !failure.isEmpty())
                         .findFirst()
                         .orElse("");

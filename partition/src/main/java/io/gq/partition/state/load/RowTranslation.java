@@ -65,7 +65,7 @@ public final class RowTranslation {
                 checkLevel(row);
                 // The batches of open transactions were left out, and nobody would end them.
                 if (!LoadRows.isLocal(row) && !TransactionTable.describesOpen(row)) {
-                    TableAudit.checkAlone(row, request.endOffset());
+                    TableValidator.checkAlone(row, request.endOffset());
                     rows.add(IdTable.restored(QueueRestore.row(row, queueIds, topicIds), queueIds));
                 }
             }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the limits of keys. Each key has a lane that holds its ready records. While the lane is open, its first record of each route is
+ * Enforces the limits of keys. Each key has a lane that holds its ready records. While the lane is open, its first record of each category is
  * in the {@link ReadyIndex}; while it is closed none is, so a blocked key costs other keys nothing, however many records it has.
  */
 record KeyLanes(Rows rows, QueueKeys keys, QueueHead head, ReadyIndex ready) {
@@ -51,7 +51,7 @@ record KeyLanes(Rows rows, QueueKeys keys, QueueHead head, ReadyIndex ready) {
         Lane lane = lane(key);
         byte[] row = QueueKeys.join(QueueKeys.of(keys.laneRecords, key), slot);
         if (lane.open()) {
-            Row first = lane.waiting() == 0 ? null : rows.first(Route.prefix(row));
+            Row first = lane.waiting() == 0 ? null : rows.first(Category.prefix(row));
             if (first == null) {
                 ready.add(slot);
             } else if (Arrays.compareUnsigned(row, first.key()) < 0) {
@@ -69,7 +69,7 @@ record KeyLanes(Rows rows, QueueKeys keys, QueueHead head, ReadyIndex ready) {
         rows.delete(row);
         if (lane.open() && ready.contains(slot)) {
             ready.remove(slot);
-            Row next = lane.waiting() == 1 ? null : rows.first(row, Rows.after(Route.prefix(row)));
+            Row next = lane.waiting() == 1 ? null : rows.first(row, Rows.after(Category.prefix(row)));
             if (next != null) {
                 ready.add(slotOf(next.key()));
             }
@@ -106,15 +106,15 @@ record KeyLanes(Rows rows, QueueKeys keys, QueueHead head, ReadyIndex ready) {
         return lane(key).waiting();
     }
 
-    List<Route> routes(long key, int max) {
+    List<Category> categories(long key, int max) {
         byte[] lane = QueueKeys.of(keys.laneRecords, key);
-        List<Route> routes = new ArrayList<>();
-        Route.forEachHead(rows, lane, max, row -> routes.add(Route.decode(new Decoder(row, lane.length))));
-        return routes;
+        List<Category> categories = new ArrayList<>();
+        Category.forEachHead(rows, lane, max, row -> categories.add(Category.decode(new Decoder(row, lane.length))));
+        return categories;
     }
 
-    boolean has(long key, Route route) {
-        return rows.first(route.encode(new Encoder(QueueKeys.of(keys.laneRecords, key)))
+    boolean has(long key, Category category) {
+        return rows.first(category.encode(new Encoder(QueueKeys.of(keys.laneRecords, key)))
                         .toArray())
                 != null;
     }
@@ -154,7 +154,7 @@ record KeyLanes(Rows rows, QueueKeys keys, QueueHead head, ReadyIndex ready) {
         Lane after = new Lane(waiting, running, paidUs, timer != THROTTLED && hasCapacity(running), timer);
         if (after.open() != before.open() && waiting > 0) {
             Consumer<byte[]> change = after.open() ? ready::add : ready::remove;
-            Route.forEachHead(
+            Category.forEachHead(
                     rows, QueueKeys.of(keys.laneRecords, key), Integer.MAX_VALUE, row -> change.accept(slotOf(row)));
         }
         if (before.timer() != timer || before.paidUs() != paidUs) {

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a queue stores about a record so that it can order, route and list it without reading the log.
+ * What a queue stores about a record so that it can order, categorize and list it without reading the log.
  *
  * @param key a hash of the record's key, or {@link #NO_KEY}. Keys with the same hash share their order and limits
  * @param limited whether the key is subject to limits; otherwise its records are delivered one at a time, in order

@@ -16,7 +16,7 @@ import java.util.Arrays;
  *     d state u8, offset i64           {@link Delivery}
  *     a offset i64, n i32              {@link Attempt}: endedMs i64, worker, text
  *     l from i64                       {@link Lease}
- *     r slot                           a record that can be leased now; see {@link Route}
+ *     r slot                           a record that can be leased now; see {@link Category}
  *     w timeMs i64, offset i64         a record in backoff
  *     o key i64, offset i64            an open record of an ordered key
  *     k key i64                        the counters of a limited key
@@ -25,7 +25,7 @@ import java.util.Arrays;
  *     x timeMs i64, list i64           the offsets of jobs that ended then
  *     b letter                         a dead letter: the offset of its record
  *     u letter                         {@link DetachedLetter}
- *     g batch text                     {@link BatchCounters}
+ *     g batch text                     {@link JobBatchCounters}
  *     e to i64                         redriven records beyond the queue's end: from i64; see {@link BacklogRanges}
  *     s startMs i64                    recent settlements; see {@link SettlementJournal}
  * </pre>

@@ -55,7 +55,7 @@ final class QueueState implements QueueView {
                 deliveries,
                 ready,
                 new KeyLanes(rows, keys, head, ready),
-                new BatchCounters(rows, keys));
+                new JobBatchCounters(rows, keys));
         outcomes = new Outcomes(transitions, window);
         backlog = new BacklogRanges(rows, keys, head);
         journal = new SettlementJournal(rows, keys);
@@ -165,8 +165,8 @@ final class QueueState implements QueueView {
     }
 
     @Override
-    public @Nullable Route forEachRoute(
-            RouteFilter filter, @Nullable Route from, int max, Consumer<Route.Head> visitor) {
+    public @Nullable Category forEachCategory(
+            CategoryFilter filter, @Nullable Category from, int max, Consumer<Category.Head> visitor) {
         return transitions.ready().forEachHead(filter, from, max, visitor);
     }
 
@@ -176,18 +176,18 @@ final class QueueState implements QueueView {
     }
 
     @Override
-    public List<Route> routesOfKey(long key, int max) {
-        return transitions.lanes().routes(key, max);
+    public List<Category> categoriesOfKey(long key, int max) {
+        return transitions.lanes().categories(key, max);
     }
 
     @Override
-    public boolean keyHas(long key, Route route) {
-        return transitions.lanes().has(key, route);
+    public boolean keyHas(long key, Category category) {
+        return transitions.lanes().has(key, category);
     }
 
     @Override
-    public Route.@Nullable Head first(Route route) {
-        return transitions.ready().first(route);
+    public Category.@Nullable Head first(Category category) {
+        return transitions.ready().first(category);
     }
 
     @Override

@@ -62,24 +62,24 @@ public interface QueueView {
     List<Attempt> history(long offset, Delivery delivery);
 
     /**
-     * Visits the next record of up to {@code max} accepted routes, and seeks past the others.
+     * Visits the next record of up to {@code max} accepted categories, and seeks past the others.
      *
      * @param from where to start in the index; the visit wraps around at its end
-     * @return the first accepted route that was not visited, or null if there is none
+     * @return the first accepted category that was not visited, or null if there is none
      */
     @Nullable
-    Route forEachRoute(RouteFilter filter, @Nullable Route from, int max, Consumer<Route.Head> visitor);
+    Category forEachCategory(CategoryFilter filter, @Nullable Category from, int max, Consumer<Category.Head> visitor);
 
     /** The number of ready records of a key with limits. */
     long readyOfKey(long key);
 
-    /** Returns up to {@code max} of their routes. */
-    List<Route> routesOfKey(long key, int max);
+    /** Returns up to {@code max} of their categories. */
+    List<Category> categoriesOfKey(long key, int max);
 
-    /** Whether one of them has this route. */
-    boolean keyHas(long key, Route route);
+    /** Whether one of them has this category. */
+    boolean keyHas(long key, Category category);
 
-    Route.@Nullable Head first(Route route);
+    Category.@Nullable Head first(Category category);
 
     /** The first offset that retention must keep, unless the queue {@link #isFinished is finished}. */
     long firstUnsettled();

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The records that can be leased now, by {@link Route}, priority and offset. */
+/** The records that can be leased now, by {@link Category}, priority and offset. */
 record ReadyIndex(Rows rows, QueueKeys keys, QueueHead head) {
 
     void add(byte[] slot) {
@@ -26,13 +26,13 @@ record ReadyIndex(Rows rows, QueueKeys keys, QueueHead head) {
     }
 
     private void count(byte[] slot, int change) {
-        head.readyByPriority[Route.priority(slot)] += change;
-        head.selective += Route.isSelective(slot) ? change : 0;
+        head.readyByPriority[Category.priority(slot)] += change;
+        head.selective += Category.isSelective(slot) ? change : 0;
     }
 
-    /** As {@link QueueView#forEachRoute}. */
+    /** As {@link QueueView#forEachCategory}. */
     @Nullable
-    Route forEachHead(RouteFilter filter, @Nullable Route from, int max, Consumer<Route.Head> visitor) {
+    Category forEachHead(CategoryFilter filter, @Nullable Category from, int max, Consumer<Category.Head> visitor) {
         if (head.topPriority() < 0) {
             return null;
         }
@@ -46,29 +46,29 @@ record ReadyIndex(Rows rows, QueueKeys keys, QueueHead head) {
                 if (row == null) {
                     break;
                 }
-                Route route = Route.decode(new Decoder(row.key(), keys.ready.length));
-                at = Rows.after(Route.prefix(row.key()));
-                if (!filter.accepts(route)) {
-                    byte[] skipped = filter.skip(keys.ready, route);
+                Category category = Category.decode(new Decoder(row.key(), keys.ready.length));
+                at = Rows.after(Category.prefix(row.key()));
+                if (!filter.accepts(category)) {
+                    byte[] skipped = filter.skip(keys.ready, category);
                     at = Arrays.compareUnsigned(skipped, at) > 0 ? skipped : at;
                 } else if (visited++ < max) {
-                    visitor.accept(headAt(route, row.key()));
+                    visitor.accept(headAt(category, row.key()));
                 } else {
-                    return route;
+                    return category;
                 }
             }
         }
         return null;
     }
 
-    Route.@Nullable Head first(Route route) {
+    Category.@Nullable Head first(Category category) {
         Row row = head.topPriority() < 0
                 ? null
-                : rows.first(route.encode(new Encoder(keys.ready)).toArray());
-        return row == null ? null : headAt(route, row.key());
+                : rows.first(category.encode(new Encoder(keys.ready)).toArray());
+        return row == null ? null : headAt(category, row.key());
     }
 
-    private static Route.Head headAt(Route route, byte[] key) {
-        return new Route.Head(route, Route.priority(key), Decoder.lastI64(key));
+    private static Category.Head headAt(Category category, byte[] key) {
+        return new Category.Head(category, Category.priority(key), Decoder.lastI64(key));
     }
 }

@@ -15,7 +15,7 @@ record Transitions(
         DeliveryRows deliveries,
         ReadyIndex ready,
         KeyLanes lanes,
-        BatchCounters batches) {
+        JobBatchCounters batches) {
 
     /** Bounds the timers that one entry handles; the leader proposes another entry while more are due. */
     private static final int TIMERS_MAX = 2_000;
@@ -79,9 +79,9 @@ record Transitions(
         } else if (delivery.state() == State.LEASED && mark.hasLimitedKey()) {
             lanes.started(mark.key());
         } else if (delivery.state() == State.READY && mark.hasLimitedKey()) {
-            lanes.add(mark.key(), Route.slot(offset, delivery));
+            lanes.add(mark.key(), Category.slot(offset, delivery));
         } else if (delivery.state() == State.READY && (!mark.hasOrderedKey() || firstOf(mark.key()) == offset)) {
-            ready.add(Route.slot(offset, delivery));
+            ready.add(Category.slot(offset, delivery));
         }
     }
 
@@ -92,9 +92,9 @@ record Transitions(
         } else if (delivery.state() == State.LEASED && mark.hasLimitedKey()) {
             lanes.stopped(mark.key());
         } else if (delivery.state() == State.READY && mark.hasLimitedKey()) {
-            lanes.remove(mark.key(), Route.slot(offset, delivery));
+            lanes.remove(mark.key(), Category.slot(offset, delivery));
         } else if (delivery.state() == State.READY && (!mark.hasOrderedKey() || firstOf(mark.key()) == offset)) {
-            ready.remove(Route.slot(offset, delivery));
+            ready.remove(Category.slot(offset, delivery));
         }
     }
 
@@ -124,7 +124,7 @@ record Transitions(
         long first = firstOf(key);
         Delivery delivery = first > offset ? deliveries.get(first, State.READY) : null;
         if (delivery != null) {
-            slotAction.accept(Route.slot(first, delivery));
+            slotAction.accept(Category.slot(first, delivery));
         }
     }
 

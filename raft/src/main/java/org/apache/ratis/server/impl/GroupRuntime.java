@@ -21,10 +21,10 @@ final class GroupRuntime implements Executor {
         this.scheduler = scheduler;
     }
 
-    /** Runs a step, and then the turns that it left for later.  */
+    /** Runs a task, and then the steps that it left for later. */
     @Override
     public void execute(Runnable step) {
-        pool.execute(() -> Turn.runWithFollowing(step));
+        pool.execute(() -> SerialStep.runWithFollowing(step));
     }
 
     Executor rounds() {

@@ -37,11 +37,11 @@ final class PooledLeader extends LeaderStateImpl {
 
     private final RaftServerImpl server;
     private final GroupRuntime runtime;
-    private final Turn turn;
+    private final SerialStep serialStep;
     private final Queue<StateUpdateEvent> events;
     private final Iterable<LogAppender> appenders;
     private final boolean logsCommits;
-    private boolean prepared; // of the turn
+    private boolean prepared; // used only by the step
     private volatile boolean checkDue;
     private volatile boolean commitDue;
     private volatile CatchUpRounds rounds = new CatchUpRounds(0);
@@ -54,7 +54,7 @@ final class PooledLeader extends LeaderStateImpl {
         super(server);
         this.server = server;
         this.runtime = runtime;
-        this.turn = new Turn(runtime, this::step, runtime.rounds(), this::tryCommit);
+        this.serialStep = new SerialStep(runtime, this::step, runtime.rounds(), this::tryCommit);
         this.events = events();
         this.appenders = (SenderList) kept("senders");
         this.logsCommits = (Boolean) kept("logMetadataEnabled");
@@ -89,7 +89,7 @@ final class PooledLeader extends LeaderStateImpl {
     @Override
     void start() {
         ((MemoizedSupplier<?>) kept("startupLogEntry")).get(); // appends the term's first entry
-        turn.wake();
+        serialStep.wake();
         getLogAppenders().forEach(LogAppender::start);
         if (!server.getInfo().isAlive()) { // closing takes no monitor, so it may have found no leader to stop
             CompletableFuture<?> unused = server.getRole().shutdownLeaderState(true);
@@ -139,7 +139,7 @@ final class PooledLeader extends LeaderStateImpl {
     void submitUpdateCommitEvent() {
         if (!hasSettledMembers() || majorityIndex() > server.getRaftLog().getLastCommittedIndex()) {
             commitDue = true;
-            turn.wakeSoon();
+            serialStep.wakeSoon();
         }
     }
 
@@ -189,7 +189,7 @@ final class PooledLeader extends LeaderStateImpl {
             return; // no other replica can have been elected during the pause
         }
         super.submitStepDownEvent(term, reason);
-        turn.wake();
+        serialStep.wake();
     }
 
     @Override
@@ -224,7 +224,7 @@ final class PooledLeader extends LeaderStateImpl {
         endStagingOfLearner(follower);
         super.onFollowerSuccessAppendEntries(follower);
         if (isFollowerBootstrapping(follower)) {
-            turn.wake();
+            serialStep.wake();
         }
     }
 
@@ -251,7 +251,7 @@ final class PooledLeader extends LeaderStateImpl {
         }
         if (inStagingState() || getLogAppenders().anyMatch(this::isSilent)) {
             checkDue = true;
-            turn.wake();
+            serialStep.wake();
         }
     }
 
@@ -309,7 +309,7 @@ final class PooledLeader extends LeaderStateImpl {
             LOG.warn("leader task failed group={}", server.getMemberId(), e);
         }
         if (commitDue || !events.isEmpty()) {
-            turn.wakeSoon();
+            serialStep.wakeSoon();
         }
     }
 

@@ -36,12 +36,12 @@ final class PooledUpdater extends StateMachineUpdater {
     private final UpdatedMachine updated;
     private final GroupLog log;
     private final ConfigurationHistory configurations;
-    private final Turn turn;
+    private final SerialStep serialStep;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
     private volatile State state = State.RUNNING;
 
-    // of the turn
+    // used only by the step
     private long applied;
     private long checkpointed;
     private boolean checkpointRequested;
@@ -67,23 +67,23 @@ final class PooledUpdater extends StateMachineUpdater {
         this.configurations = new ConfigurationHistory(server.getState());
         this.applied = log.getSnapshotIndex();
         this.checkpointed = applied;
-        this.turn = new Turn(runtime, this::step, runtime.rounds(), this::tryApply);
+        this.serialStep = new SerialStep(runtime, this::step, runtime.rounds(), this::tryApply);
     }
 
     @Override
     void start() {
-        turn.wake();
+        serialStep.wake();
     }
 
     @Override
     void notifyUpdater() {
-        turn.wakeSoon();
+        serialStep.wakeSoon();
     }
 
     @Override
     void reloadStateMachine() {
         state = State.RELOAD;
-        turn.wake();
+        serialStep.wake();
     }
 
     /** Waits until what is committed now has been applied, and the machine is closed. */
@@ -94,7 +94,7 @@ final class PooledUpdater extends StateMachineUpdater {
             stop(); // maybe by the very step that found it broken
             return;
         }
-        turn.wake();
+        serialStep.wake();
         stopped.await();
     }
 

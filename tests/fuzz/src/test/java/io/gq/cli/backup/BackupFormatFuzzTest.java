@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.GroupOffset;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
@@ -36,8 +36,8 @@ public final class BackupFormatFuzzTest {
     private static final String PAGE = """
             {"version":2,"content":{"extents":[{"firstOffset":0,"endOffset":9,"lastTerm":1,"lastCrc":2,"level":0,"dataBytes":80,\
             "object":{"name":"data/0000000001/a-1.records","bytes":80,"crc32c":4}}]}}""";
-    private static final Extent PAGE_EXTENT =
-            new Extent(new ObjectRef("data/0000000001/a-3.page", 9, 4), 0, 9, 0, 0, 1, 80);
+    private static final BackupExtent PAGE_EXTENT =
+            new BackupExtent(new ObjectRef("data/0000000001/a-3.page", 9, 4), 0, 9, 0, 0, 1, 80);
     private static final String OFFSET =
             "{\"group\":\"g\",\"topic\":\"t\",\"partition\":0,\"offset\":1,\"metadata\":\"\"}\n";
 
@@ -67,7 +67,7 @@ public final class BackupFormatFuzzTest {
     @FuzzTest
     void page(byte[] data) throws IOException {
         try {
-            assertThat(Page.decode(PAGE_EXTENT, gzip(data)).extents()).noneMatch(Extent::holdsPage);
+            assertThat(Page.decode(PAGE_EXTENT, gzip(data)).extents()).noneMatch(BackupExtent::holdsPage);
         } catch (CorruptBackupException expected) {
             assertThat(expected.object()).isEqualTo(PAGE_EXTENT.object().name());
         }

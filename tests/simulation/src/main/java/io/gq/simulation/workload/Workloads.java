@@ -8,7 +8,7 @@ import io.gq.simulation.workload.admin.SettingsWorkload;
 import io.gq.simulation.workload.admin.TopicChurnWorkload;
 import io.gq.simulation.workload.backups.BackupWorkload;
 import io.gq.simulation.workload.backups.RestoreWorkload;
-import io.gq.simulation.workload.batches.BatchWorkload;
+import io.gq.simulation.workload.batches.JobBatchWorkload;
 import io.gq.simulation.workload.compaction.CompactionWorkload;
 import io.gq.simulation.workload.delays.DelayWorkload;
 import io.gq.simulation.workload.delays.ScheduleWorkload;
@@ -48,7 +48,7 @@ public final class Workloads {
         all.put("transactions", TransactionWorkload::new);
         all.put("queues", QueueWorkload::new);
         all.put("jobs", JobWorkload::new);
-        all.put("batches", BatchWorkload::new);
+        all.put("batches", JobBatchWorkload::new);
         all.put("delays", DelayWorkload::new);
         all.put("schedules", ScheduleWorkload::new);
         all.put("compaction", CompactionWorkload::new);

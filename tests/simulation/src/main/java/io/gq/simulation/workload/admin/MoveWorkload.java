@@ -53,7 +53,7 @@ public final class MoveWorkload implements Workload {
         Duration pace = Draw.millis(random, 500, 5_000);
         stage.spawn("mover", () -> {
             while (stage.running()) {
-                operator.read(() -> Draw.oneOf(random, ClusterAudit.topics(operator.router())))
+                operator.read(() -> Draw.oneOf(random, FinalClusterCheck.topics(operator.router())))
                         .ifPresent(this::change);
                 stage.think(pace);
             }

@@ -94,7 +94,7 @@ public final class SettingsWorkload implements Workload {
     private int inspect() {
         Router router = operator.router();
         int node = router.anyBroker();
-        List<TopicInfo> topics = ClusterAudit.topics(router);
+        List<TopicInfo> topics = FinalClusterCheck.topics(router);
         if (topics.isEmpty()) {
             return 0;
         }

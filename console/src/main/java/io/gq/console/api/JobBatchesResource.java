@@ -1,0 +1,66 @@
+package io.gq.console.api;
+
+import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Failures;
+import io.gq.console.http.Inputs;
+import io.gq.console.http.Request;
+import io.gq.console.http.Response;
+import io.gq.console.http.Routes;
+import io.gq.core.record.BatchHeaders;
+import io.gq.core.service.QueueService.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Seals batches of jobs and counts their jobs. */
+record JobBatchesResource(Cluster cluster, RecordWriter writer, JobsResource jobs) {
+
+    private record Batch(
+            String name,
+            long open,
+            long completed,
+            long dead,
+            long cancelled,
+            @Nullable JobView completion) {}
+
+    void register(Routes routes) {
+        routes.get("/queues/{queue}/batches/{batch}", this::get);
+        routes.data("/queues/{queue}/batches/{batch}/seal", this::seal);
+    }
+
+    private CompletableFuture<?> seal(Request request) {
+        String name = name(request);
+        Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        return writer.write(
+                        request.principal(),
+                        queue.topic(),
+                        request.body(NewJob.class).completionDraft(cluster, queue, name))
+                .thenApply(written -> Response.created(
+                        !written.known(),
+                        new EnqueueResource.Enqueued(BatchHeaders.completionId(name), !written.known())));
+    }
+
+    private CompletableFuture<?> get(Request request) {
+        String name = name(request);
+        Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        // In this order, a completion job that has started never appears beside counts from before the end.
+        return jobs.withoutKey(request, queue, BatchHeaders.completionId(name))
+                .thenCompose(completion -> cluster.retry(() -> cluster.onWorker(
+                                cluster.local().queues().batch(request.principal(), queue.name(), name)))
+                        .thenApply(tally -> {
+                            if (completion.isEmpty() && tally.open() == 0 && tally.changes() == 0) {
+                                throw Failures.notFound("Batch", name);
+                            }
+                            return new Batch(
+                                    name,
+                                    tally.open(),
+                                    tally.completed(),
+                                    tally.dead(),
+                                    tally.cancelled(),
+                                    completion.orElse(null));
+                        }));
+    }
+
+    private static String name(Request request) {
+        return Inputs.parsed(() -> BatchHeaders.checkName(request.path("batch")));
+    }
+}
