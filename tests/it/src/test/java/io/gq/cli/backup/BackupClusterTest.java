@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.cli.Tool;
 import io.gq.cli.restore.BackupVerifier;
-import io.gq.cli.store.extent.ExtentCursor;
-import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.BackupExtentCursor;
+import io.gq.cli.store.extent.BackupExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupExtent;
 import io.gq.cli.store.format.BackupLayout;
-import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
 import io.gq.client.GqClient;
@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupClusterTest {
 
     private static final Duration LONG = Duration.ofSeconds(90);
-    private static final ExtentWriter.Limits SMALL_PAGES = new ExtentWriter.Limits(2, 2);
+    private static final BackupExtentWriter.Limits SMALL_PAGES = new BackupExtentWriter.Limits(2, 2);
 
     private ClusterFixture cluster;
     private Topics topics;
@@ -169,7 +169,7 @@ class BackupClusterTest {
         new BackupVerifier(store).verify(manifest(1), bytes -> {});
         assertThat(firstObject(1)).isEqualTo(beforeKill.get(0));
         int stored = 0;
-        for (Extent object : data(1, "bulk")) {
+        for (BackupExtent object : data(1, "bulk")) {
             for (RecordBatch batch : RecordBatches.in(
                     ByteBuffer.wrap(store.get(object.object().name()).orElseThrow()))) {
                 stored += batch.recordsCount();
@@ -186,7 +186,7 @@ class BackupClusterTest {
             backUpInSmallPages();
         }
         assertThat(partition(12, "orders").records()).hasSizeLessThan(3).anyMatch(extent -> extent.level() > 2);
-        List<Extent> objects = data(12, "orders");
+        List<BackupExtent> objects = data(12, "orders");
 
         admin("alter-topic", "orders", "--config", "retention_bytes=1MB");
         await().atMost(LONG).until(() -> consume("orders").length() < 3 * 900_000);
@@ -201,9 +201,9 @@ class BackupClusterTest {
         backUpInSmallPages();
         int start = (int) partition(14, "orders").startOffset();
         assertThat(start).isBetween(1, 3);
-        assertThat(data(14, "orders")).startsWith(objects.subList(start, 12).toArray(Extent[]::new));
+        assertThat(data(14, "orders")).startsWith(objects.subList(start, 12).toArray(BackupExtent[]::new));
 
-        Extent lost = partition(14, "orders").records().get(1);
+        BackupExtent lost = partition(14, "orders").records().get(1);
         assertThat(lost.holdsPage()).isTrue();
         Files.delete(directory.resolve(lost.object().name()));
         assertThat(backUp("--verify", "--keep", "1")).contains("\"pruned_points\":14");
@@ -216,7 +216,7 @@ class BackupClusterTest {
         assertThat(consume("orders")).isEqualTo(expected);
         topics.delete("orders");
         assertThat(restore("--topics", "orders", "--end-offset", "0=5", "-o", "json"))
-                .contains("\"bytes\":" + Extent.dataBytes(objects.subList(start, 5)) + ",");
+                .contains("\"bytes\":" + BackupExtent.dataBytes(objects.subList(start, 5)) + ",");
         assertThat(consume("orders")).isEqualTo(expected.substring(0, expected.indexOf("r5")));
     }
 
@@ -330,11 +330,11 @@ class BackupClusterTest {
                 .get(0);
     }
 
-    private List<Extent> data(long point, String topic) throws IOException {
-        List<Extent> data = new ArrayList<>();
-        ExtentCursor cursor =
-                new ExtentCursor(ObjectReader.of(store), partition(point, topic).records());
-        for (Extent extent = cursor.nextData(); extent != null; extent = cursor.nextData()) {
+    private List<BackupExtent> data(long point, String topic) throws IOException {
+        List<BackupExtent> data = new ArrayList<>();
+        BackupExtentCursor cursor = new BackupExtentCursor(
+                ObjectReader.of(store), partition(point, topic).records());
+        for (BackupExtent extent = cursor.nextData(); extent != null; extent = cursor.nextData()) {
             data.add(extent);
         }
         return data;
