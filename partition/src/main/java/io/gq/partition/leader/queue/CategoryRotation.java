@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Bounds how many categories one lease compares. If a worker accepts more, its next lease continues where this one stopped, so that every category
- * has its turn. Only drafts use it, and a queue has one draft at a time.
+ * Bounds how many categories one lease compares. If a worker accepts more, its next lease continues where this one stopped, so that no
+ * category starves. Only drafts use it, and a queue has one draft at a time.
  */
 final class CategoryRotation {
 
@@ -19,7 +19,7 @@ final class CategoryRotation {
 
     private final Map<Integer, Category> next = new HashMap<>();
 
-    /** Visits the next record of the accepted categories whose turn it is, and returns whether those were all. */
+    /** Visits the next record of the accepted categories that are next in rotation, and returns whether those were all. */
     boolean visit(QueueView queue, CategoryFilter filter, Consumer<Category.Head> visitor) {
         Category from = next.isEmpty() ? null : next.remove(filter.fingerprint());
         Category unvisited = queue.forEachCategory(filter, from, CATEGORIES_MAX, visitor);

@@ -26,9 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DelayIndex {
 
+    // The second byte of a key.
+    static final int NAME_ROW = 0;
+    static final int UNCONFIRMED_ROW = 1;
+    static final int JOB_BATCH_ROW = 4;
+
     private static final byte[] HEAD = RowPrefix.DELAY_BATCHES.key(0);
-    private static final byte[] NAMES = RowPrefix.SCHEDULES.key(0);
-    private static final byte[] BATCHES = RowPrefix.SCHEDULES.key(4);
+    private static final byte[] NAMES = RowPrefix.SCHEDULES.key(NAME_ROW);
+    private static final byte[] BATCHES = RowPrefix.SCHEDULES.key(JOB_BATCH_ROW);
     private static final byte[] EMPTY = {};
 
     private final Rows rows;
@@ -46,7 +51,7 @@ public final class DelayIndex {
         byId = new OrderedRows(rows, RowPrefix.DELAYS_BY_ID.key());
         byDue = new OrderedRows(rows, RowPrefix.DELAYS_BY_DUE.key());
         byLocation = new OrderedRows(rows, RowPrefix.DELAYS_BY_LOCATION.key());
-        unconfirmed = new OrderedRows(rows, RowPrefix.SCHEDULES.key(1));
+        unconfirmed = new OrderedRows(rows, RowPrefix.SCHEDULES.key(UNCONFIRMED_ROW));
     }
 
     void reload() {

@@ -91,10 +91,11 @@ public record DelayRowValidator(RowValidation validation, Payloads payloads) {
 
     private void schedule(Row row, Decoder key) {
         switch (key.u8()) {
-            case 0 -> validation.require(row.value().length == Long.BYTES, "the id of a schedule");
-            case 2 -> validation.requireSizes(row, 2, Long.BYTES);
-            case 1, 3 -> validation.requireSizes(row, 2 + Long.BYTES, 0);
-            case 4 -> {
+            case DelayIndex.NAME_ROW -> validation.require(row.value().length == Long.BYTES, "the id of a schedule");
+            case ReceivedFirings.CONFIRMED_ROW -> validation.requireSizes(row, 2, Long.BYTES);
+            case DelayIndex.UNCONFIRMED_ROW, ReceivedFirings.SEQUENCE_ROW ->
+                validation.requireSizes(row, 2 + Long.BYTES, 0);
+            case DelayIndex.JOB_BATCH_ROW -> {
                 long weight = weight(key.text());
                 Decoder counts = new Decoder(row.value());
                 validation.balance(MEMBERS, weight * counts.i64());

@@ -17,7 +17,11 @@ import java.util.List;
  */
 final class ReceivedFirings {
 
-    private static final byte[] CONFIRMED = RowPrefix.SCHEDULES.key(2);
+    // The second byte of a key.
+    static final int CONFIRMED_ROW = 2;
+    static final int SEQUENCE_ROW = 3;
+
+    private static final byte[] CONFIRMED = RowPrefix.SCHEDULES.key(CONFIRMED_ROW);
     /** More than one entry adds, so that a backlog shrinks. */
     private static final int SWEEP_MAX = 10_000;
 
@@ -26,7 +30,7 @@ final class ReceivedFirings {
 
     ReceivedFirings(Rows rows) {
         this.rows = rows;
-        sequences = new OrderedRows(rows, RowPrefix.SCHEDULES.key(3));
+        sequences = new OrderedRows(rows, RowPrefix.SCHEDULES.key(SEQUENCE_ROW));
     }
 
     void reload() {

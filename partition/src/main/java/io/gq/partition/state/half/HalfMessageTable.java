@@ -34,9 +34,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HalfMessageTable implements FeatureTable {
 
-    private static final byte[] COUNTS = RowPrefix.HALF_MESSAGES.key(0);
-    private static final byte[] STATES = RowPrefix.HALF_MESSAGES.key(1);
-    private static final byte[] CHECKS = RowPrefix.HALF_MESSAGES.key(3);
+    // The second byte of a key.
+    static final int COUNTS_ROW = 0;
+    static final int STATE_ROW = 1;
+    static final int PREPARED_ROW = 2;
+    static final int CHECK_ROW = 3;
+    static final int DECISION_ROW = 4;
+
+    private static final byte[] COUNTS = RowPrefix.HALF_MESSAGES.key(COUNTS_ROW);
+    private static final byte[] STATES = RowPrefix.HALF_MESSAGES.key(STATE_ROW);
+    private static final byte[] CHECKS = RowPrefix.HALF_MESSAGES.key(CHECK_ROW);
     private static final byte[] NOTHING = {};
 
     private final Rows rows;
@@ -54,8 +61,8 @@ public final class HalfMessageTable implements FeatureTable {
 
     public HalfMessageTable(Rows rows) {
         this.rows = rows;
-        prepared = new OrderedRows(rows, RowPrefix.HALF_MESSAGES.key(2));
-        decisions = new OrderedRows(rows, RowPrefix.HALF_MESSAGES.key(4));
+        prepared = new OrderedRows(rows, RowPrefix.HALF_MESSAGES.key(PREPARED_ROW));
+        decisions = new OrderedRows(rows, RowPrefix.HALF_MESSAGES.key(DECISION_ROW));
     }
 
     @Override

@@ -20,12 +20,12 @@ public record HalfRowValidator(RowValidation validation) {
         Decoder key = new Decoder(row.key(), 1);
         Decoder value = new Decoder(row.value());
         switch (key.u8()) {
-            case 0 -> {
+            case HalfMessageTable.COUNTS_ROW -> {
                 validation.requireSizes(row, 2, 2 * Long.BYTES);
                 validation.balance(PENDING, value.i64());
                 validation.balance(DEAD, value.i64());
             }
-            case 1 -> {
+            case HalfMessageTable.STATE_ROW -> {
                 HalfMessageId id = HalfCodec.id(key);
                 HalfState state = HalfState.decode(row.value());
                 validation.require(state.phase() != Phase.UNKNOWN, "a prepared or decided message");
@@ -33,16 +33,16 @@ public record HalfRowValidator(RowValidation validation) {
                     requirePrepared(state.offset(), prepared -> prepared.id().equals(id));
                 }
             }
-            case 2 -> {
+            case HalfMessageTable.PREPARED_ROW -> {
                 PreparedRow prepared = PreparedRow.decode(value);
                 validation.require(key.i64() == prepared.offset() && !key.hasRemaining(), "the message's offset");
                 prepared(prepared);
             }
-            case 3 ->
+            case HalfMessageTable.CHECK_ROW ->
                 requirePrepared(
                         Decoder.lastI64(row.key()),
                         prepared -> !prepared.dead() && Arrays.equals(HalfMessageTable.checkKey(prepared), row.key()));
-            case 4 -> {
+            case HalfMessageTable.DECISION_ROW -> {
                 validation.require(row.key().length == 2 + 2 * Long.BYTES, "a time and an offset");
                 HalfMessageId id = HalfCodec.id(value);
                 validation.requireOfTable(rows -> state(rows, id).phase() != Phase.PREPARED, "a decided message");
@@ -63,8 +63,10 @@ public record HalfRowValidator(RowValidation validation) {
     private void requirePrepared(long offset, Predicate<PreparedRow> matches) {
         validation.requireOfTable(
                 rows -> {
-                    byte[] row = rows.get(
-                            RowPrefix.HALF_MESSAGES.encoder(2).i64(offset).toArray());
+                    byte[] row = rows.get(RowPrefix.HALF_MESSAGES
+                            .encoder(HalfMessageTable.PREPARED_ROW)
+                            .i64(offset)
+                            .toArray());
                     return row != null && matches.test(PreparedRow.decode(new Decoder(row)));
                 },
                 "a matching undecided message");

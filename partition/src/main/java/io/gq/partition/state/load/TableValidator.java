@@ -7,6 +7,7 @@ import io.gq.partition.state.delay.DelayRowValidator;
 import io.gq.partition.state.half.HalfRowValidator;
 import io.gq.partition.state.queue.QueueRowValidator;
 import io.gq.partition.state.route.RouteRowValidator;
+import io.gq.partition.state.transaction.TransactionTable;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.RowPrefix;
@@ -120,10 +121,12 @@ public final class TableValidator {
 
     private void transaction(Row row) {
         switch (new Decoder(row.key(), 1).u8()) {
-            case 0 -> validation.requireSizes(row, 2, 3 * Long.BYTES);
-            case 1 -> validation.require(row.key().length > 2, "the producer of an open transaction");
-            case 2 -> validation.requireSizes(row, 2 + 2 * Long.BYTES, Long.BYTES);
-            case 3 -> validation.requireSizes(row, 2 + Long.BYTES, 2 * Long.BYTES);
+            case TransactionTable.HEAD_ROW -> validation.requireSizes(row, 2, 3 * Long.BYTES);
+            case TransactionTable.OPEN_ROW ->
+                validation.require(row.key().length > 2, "the producer of an open transaction");
+            case TransactionTable.ABORTED_BY_PRODUCER_ROW ->
+                validation.requireSizes(row, 2 + 2 * Long.BYTES, Long.BYTES);
+            case TransactionTable.ABORTED_BY_MARKER_ROW -> validation.requireSizes(row, 2 + Long.BYTES, 2 * Long.BYTES);
             default -> {}
         }
     }

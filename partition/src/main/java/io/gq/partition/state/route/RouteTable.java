@@ -31,10 +31,16 @@ import org.jspecify.annotations.Nullable;
  * The thread that applies entries changes it, with the monitor of the rows held. Any thread may read it.
  */
 public final class RouteTable implements FeatureTable {
-    private static final byte[] CURSORS = RowPrefix.ROUTES.key(0);
-    private static final byte[] VERSIONS = RowPrefix.ROUTES.key(1);
-    private static final byte[] MARKS = RowPrefix.ROUTES.key(2);
-    private static final byte[] DELETED = RowPrefix.ROUTES.key(3);
+    // The second byte of a key.
+    static final int CURSOR_ROW = 0;
+    static final int VERSION_ROW = 1;
+    static final int MARK_ROW = 2;
+    static final int DELETED_ROW = 3;
+
+    private static final byte[] CURSORS = RowPrefix.ROUTES.key(CURSOR_ROW);
+    private static final byte[] VERSIONS = RowPrefix.ROUTES.key(VERSION_ROW);
+    private static final byte[] MARKS = RowPrefix.ROUTES.key(MARK_ROW);
+    private static final byte[] DELETED = RowPrefix.ROUTES.key(DELETED_ROW);
 
     private final Rows rows;
     private volatile Map<RouteId, Cursor> cursors = Map.of();

@@ -29,10 +29,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionTable implements FeatureTable {
 
-    private static final byte[] HEAD = RowPrefix.TRANSACTIONS.key(0);
-    private static final byte[] OPEN = RowPrefix.TRANSACTIONS.key(1);
-    private static final byte[] ABORTED_BY_PRODUCER = RowPrefix.TRANSACTIONS.key(2);
-    private static final byte[] ABORTED_BY_MARKER = RowPrefix.TRANSACTIONS.key(3);
+    // The second byte of a key.
+    public static final int HEAD_ROW = 0;
+    public static final int OPEN_ROW = 1;
+    public static final int ABORTED_BY_PRODUCER_ROW = 2;
+    public static final int ABORTED_BY_MARKER_ROW = 3;
+
+    private static final byte[] HEAD = RowPrefix.TRANSACTIONS.key(HEAD_ROW);
+    private static final byte[] OPEN = RowPrefix.TRANSACTIONS.key(OPEN_ROW);
+    private static final byte[] ABORTED_BY_PRODUCER = RowPrefix.TRANSACTIONS.key(ABORTED_BY_PRODUCER_ROW);
+    private static final byte[] ABORTED_BY_MARKER = RowPrefix.TRANSACTIONS.key(ABORTED_BY_MARKER_ROW);
 
     /** Bounds the work of one entry. Later trims and aborts delete the rest. */
     private static final int FORGET_MAX = 2_000;
