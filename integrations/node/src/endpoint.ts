@@ -1,7 +1,8 @@
 import { checkName } from './checks.js';
 import { GqError, hasCode } from './errors.js';
 import { Limiter } from './limiter.js';
-import type { Logger, Settings } from './settings.js';
+import type { Logger } from './logger.js';
+import type { Settings } from './settings.js';
 import { type Request, Transport } from './transport.js';
 import type * as wire from './wire.js';
 

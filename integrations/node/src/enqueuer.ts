@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { Batcher, ITEMS_MAX } from './batcher.js';
 import type { Endpoint } from './endpoint.js';
-import { EnqueueManyError, GqError, messageOf } from './errors.js';
+import { EnqueueManyError } from './enqueue-many-error.js';
+import { GqError, messageOf } from './errors.js';
 import { EnqueuedJob } from './job-handle.js';
 import { ENQUEUE_OPTIONS, type EnqueueOptions, encodeJob } from './new-job.js';
 import type * as wire from './wire.js';

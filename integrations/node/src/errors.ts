@@ -1,6 +1,5 @@
 import { inspect } from 'node:util';
 import { checkNumber, YEAR_MS } from './checks.js';
-import type { EnqueuedJob } from './job-handle.js';
 
 /** A request failed, or a broker rejected it. */
 export class GqError extends Error {
@@ -33,19 +32,6 @@ export class GqError extends Error {
     this.retriable = details.retriable ?? false;
     this.outcomeUnknown = details.outcomeUnknown ?? false;
     this.retryAfterMs = details.retryAfterMs ?? 0;
-  }
-}
-
-/** Some jobs of `enqueueMany` were not acknowledged. The others are stored. */
-export class EnqueueManyError extends Error {
-  override name = 'EnqueueManyError';
-
-  /** @param outcomes a handle or an error for each job, in order */
-  constructor(readonly outcomes: (EnqueuedJob | Error)[]) {
-    const first = outcomes.findIndex((outcome) => outcome instanceof Error);
-    const failed = outcomes.filter((outcome) => outcome instanceof Error);
-    super(`${failed.length} of ${outcomes.length} jobs failed to enqueue. Job ${first}: ${failed[0]?.message}`);
-    Object.defineProperty(this, 'outcomes', { enumerable: false }); // a log should not print thousands of handles
   }
 }
 

@@ -1,6 +1,6 @@
 export { Batch } from './batch.js';
+export { EnqueueManyError } from './enqueue-many-error.js';
 export {
-  EnqueueManyError,
   GqError,
   JobCancelledError,
   JobFailedError,
@@ -10,10 +10,11 @@ export {
   TimeoutError,
 } from './errors.js';
 export { EnqueuedJob, JobHandle, type ResultOptions } from './job-handle.js';
+export type { Logger } from './logger.js';
 export type { EnqueueOptions, JobOptions, NewJob } from './new-job.js';
 export { type JobCounts, type ListOptions, Queue } from './queue.js';
 export { type NewSchedule, type Schedule, Schedules } from './schedules.js';
-export type { Logger, QueueOptions, TlsOptions } from './settings.js';
+export type { QueueOptions, TlsOptions } from './settings.js';
 export type { BatchCounts, BatchStatus, JobState, JobStatus } from './status.js';
 export { type ClientCredentialsOptions, clientCredentialsGrant } from './tokens/grant.js';
 export type { TokenSource } from './tokens/source.js';

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { checkInteger, checkOptions, invalid, TIMER_MS_MAX } from './checks.js';
 import { messageOf } from './errors.js';
+import type { Logger } from './logger.js';
 import { READ_INTERVAL_MS, tokenFileSource } from './tokens/file.js';
 import { TokenRefresher } from './tokens/refresher.js';
 import { cleanToken, type TokenSource } from './tokens/source.js';
@@ -27,12 +28,6 @@ export interface TlsOptions {
   ca?: string | Uint8Array;
   cert?: string | Uint8Array;
   key?: string | Uint8Array;
-}
-
-/** The console, pino and winston all fit. */
-export interface Logger {
-  info(message: string): void;
-  warn(message: string): void;
 }
 
 /** @internal */

@@ -1,5 +1,5 @@
 import { GqError, hasCode, messageOf } from '../errors.js';
-import type { Logger } from '../settings.js';
+import type { Logger } from '../logger.js';
 import { remainingMs } from './lifetime.js';
 import { cleanToken, noToken, type TokenSource } from './source.js';
 

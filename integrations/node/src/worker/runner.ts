@@ -1,6 +1,6 @@
 import { DROPPED_RESULT, encodeResult } from '../codec.js';
 import { JobCancelledError, messageOf, PermanentError, RetryError, TimeoutError } from '../errors.js';
-import type { Logger } from '../settings.js';
+import type { Logger } from '../logger.js';
 import { Attempt, RunningJob } from './attempt.js';
 import { causeOf } from './cause.js';
 import type { Job } from './job.js';
