@@ -2,7 +2,7 @@ package io.gq.partition.machine;
 
 import io.gq.partition.machine.command.AppendEffect;
 import io.gq.partition.machine.command.CommandCodec;
-import io.gq.partition.machine.command.CommandCodec.MalformedCommandException;
+import io.gq.partition.machine.command.MalformedCommandException;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.state.queue.QueueCommand;
 import io.gq.partition.state.queue.QueueStep;

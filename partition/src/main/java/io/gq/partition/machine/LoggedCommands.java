@@ -7,7 +7,7 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.machine.command.CommandCodec;
-import io.gq.partition.machine.command.CommandCodec.MalformedCommandException;
+import io.gq.partition.machine.command.MalformedCommandException;
 import io.gq.partition.machine.command.PartitionCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.gq.core.replication.PayloadStore;
 import io.gq.partition.log.DamagedLogException;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.machine.command.CommandCodec;
+import io.gq.partition.machine.command.MalformedCommandException;
 import io.gq.partition.machine.command.PartitionCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +38,7 @@ final class PartitionPayloads implements PayloadStore {
                     CompletableFuture.failedFuture(
                             new IllegalArgumentException("entry " + index + ": payload without batches"));
             };
-        } catch (CommandCodec.MalformedCommandException e) {
+        } catch (MalformedCommandException e) {
             return CompletableFuture.failedFuture(
                     e.unknown() ? new UnsupportedVersionException("entry " + index + ": " + e.getMessage()) : e);
         }

@@ -14,6 +14,7 @@ import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.store.StateStore;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.machine.command.CommandCodec;
+import io.gq.partition.machine.command.MalformedCommandException;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.table.PartitionTable;
@@ -165,7 +166,7 @@ final class DirectGroup implements ReplicatedGroup {
         }
         try {
             proposed.add(CommandCodec.decode(command));
-        } catch (CommandCodec.MalformedCommandException e) {
+        } catch (MalformedCommandException e) {
             throw new IllegalStateException(e);
         }
         Entry entry = new Entry(term, log.size(), command.asReadOnlyBuffer());

@@ -15,6 +15,7 @@ import io.gq.core.replication.StateMachine;
 import io.gq.partition.leader.append.Appended;
 import io.gq.partition.machine.command.BatchDescriptor;
 import io.gq.partition.machine.command.CommandCodec;
+import io.gq.partition.machine.command.MalformedCommandException;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.testing.history.LogDump;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class PlantedBugs {
     private static PartitionCommand.@Nullable Append decoded(ByteBuffer command) {
         try {
             return CommandCodec.decode(command.duplicate()) instanceof PartitionCommand.Append append ? append : null;
-        } catch (CommandCodec.MalformedCommandException e) {
+        } catch (MalformedCommandException e) {
             throw new IllegalStateException(e);
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.core.record.BatchThinning;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.machine.command.CommandCodec;
+import io.gq.partition.machine.command.MalformedCommandException;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.state.tier.TierCommand;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ class ExtentFormatTest {
     }
 
     @Test
-    void shouldKeepTheFormatOfTheCommands() throws CommandCodec.MalformedCommandException {
+    void shouldKeepTheFormatOfTheCommands() throws MalformedCommandException {
         List<String> encoded = new ArrayList<>();
         for (TierCommand change : List.of(
                 new TierCommand.Uploaded(write().extent()),

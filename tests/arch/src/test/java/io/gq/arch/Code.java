@@ -52,7 +52,7 @@ final class Code {
                         + access.getTarget().getName()));
     }
 
-    private static String outermost(JavaClass type) {
+    static String outermost(JavaClass type) {
         String name = type.getFullName();
         int nested = name.indexOf('$');
         return nested < 0 ? name : name.substring(0, nested);

@@ -8,6 +8,9 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.gq.docs.ProjectFiles;
 import io.gq.docs.Words;
 import java.nio.file.Files;
@@ -157,6 +160,25 @@ class ModuleArrowsTest {
                 .should()
                 .beFreeOfCycles()
                 .check(Code.MAIN.that(resideInAPackage("io.gq.partition..")));
+    }
+
+    /** A nested class counts as part of the class that contains it. */
+    @Test
+    void shouldHaveNoCycleBetweenTheClassesOfPartitionCommands() {
+        SliceAssignment topLevelClasses = new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return type.getPackageName().equals("io.gq.partition.machine.command")
+                        ? SliceIdentifier.of(Code.outermost(type))
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "the classes of a partition's commands";
+            }
+        };
+        slices().assignedFrom(topLevelClasses).should().beFreeOfCycles().check(Code.MAIN);
     }
 
     @Test

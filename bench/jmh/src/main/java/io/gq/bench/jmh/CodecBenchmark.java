@@ -2,6 +2,7 @@ package io.gq.bench.jmh;
 
 import io.gq.partition.machine.command.BatchDescriptor;
 import io.gq.partition.machine.command.CommandCodec;
+import io.gq.partition.machine.command.MalformedCommandException;
 import io.gq.partition.machine.command.PartitionCommand;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -51,7 +52,7 @@ public class CodecBenchmark {
     }
 
     @Benchmark
-    public PartitionCommand decode() throws CommandCodec.MalformedCommandException {
+    public PartitionCommand decode() throws MalformedCommandException {
         return CommandCodec.decode(encoded);
     }
 }

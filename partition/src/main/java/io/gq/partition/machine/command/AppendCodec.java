@@ -2,7 +2,6 @@ package io.gq.partition.machine.command;
 
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.machine.command.AppendEffect.Kind;
-import io.gq.partition.machine.command.CommandCodec.MalformedCommandException;
 import io.gq.partition.state.content.Contents;
 import io.gq.partition.state.content.IdChanges;
 import io.gq.partition.state.delay.DelayChanges;
@@ -19,14 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of an append, after the version and the form that {@link CommandCodec} describes.
+ * The bytes of an append, after the version and the form that {@link CommandForm} describes.
  *
  * <pre>
  *   timestampMs i64, term i64, baseOffset i64, endOffset i64, payloadBytes i32, payloadCrc u32, producersMax i32, batches i32
  *   each batch: bytes i32, offsets i32, maxTimestampMs i64, flags u8,
  *               if bit 0 is set: producerId i64, producerEpoch i16, baseSequence i32
  *               if bit 1 is set (from feature level 3): {@link TransactionTag}
- *   the form's {@link Sections}, and the payload if the form is inline
+ *   the form's {@link AppendSections}, and the payload if the form is inline
  * </pre>
  */
 final class AppendCodec {
@@ -42,55 +41,8 @@ final class AppendCodec {
 
     private AppendCodec() {}
 
-    /** The kinds of effects that a form has a section for, in their encoded order. An append uses the first constant that it fits. */
-    @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
-    enum Sections {
-        NONE(""),
-        LEVEL_2("an extended append without delays or contents", Kind.WAITS, Kind.CONTENTS),
-        LEVEL_3("a level-3 append that changes no table", Kind.WAITS, Kind.IDS, Kind.DELAY, Kind.HALF),
-        QUEUES("an append for queues without their commands", Kind.WAITS, Kind.IDS, Kind.DELAY, Kind.HALF, Kind.QUEUE),
-        ROUTED("a routed append without marks", Kind.WAITS, Kind.IDS, Kind.DELAY, Kind.HALF, Kind.QUEUE, Kind.ROUTE);
-
-        private static final List<Sections> ALL = List.of(values());
-
-        private final String unneeded;
-        private final List<Kind> kinds;
-
-        /** @param unneeded the error for an append that an earlier constant would have fitted */
-        Sections(String unneeded, Kind... kinds) {
-            this.unneeded = unneeded;
-            this.kinds = List.of(kinds);
-        }
-
-        static Sections of(PartitionCommand.Append append) {
-            return of(append.effects(), append.transactional());
-        }
-
-        private static Sections of(List<AppendEffect> effects, boolean tagged) {
-            Sections needed = tagged ? LEVEL_3 : NONE;
-            for (AppendEffect effect : effects) {
-                Sections first = firstWith(effect.kind());
-                needed = first.compareTo(needed) > 0 ? first : needed;
-            }
-            return needed;
-        }
-
-        private static Sections firstWith(Kind kind) {
-            for (Sections sections : ALL) {
-                if (sections.kinds.contains(kind)) {
-                    return sections;
-                }
-            }
-            throw new IllegalStateException("No form has a section for " + kind + ".");
-        }
-
-        private boolean allowsTags() {
-            return compareTo(LEVEL_3) >= 0;
-        }
-    }
-
     static ByteBuffer encode(PartitionCommand.Append append) {
-        CommandCodec.Form form = CommandCodec.Form.of(append);
+        CommandForm form = CommandForm.of(append);
         byte[] sections = writeSections(form.sections(), append);
         ByteBuffer payload = append.payload();
         int bytes = APPEND_BYTES + sections.length + (payload == null ? 0 : payload.remaining());
@@ -98,7 +50,7 @@ final class AppendCodec {
             bytes += BATCH_BYTES + (batch.idempotent() ? PRODUCER_BYTES : 0);
             bytes += batch.transaction() == null ? 0 : batch.transaction().encode().length;
         }
-        ByteBuffer out = ByteBuffer.allocate(bytes).put(CommandCodec.VERSION).put(form.code());
+        ByteBuffer out = ByteBuffer.allocate(bytes).put(CommandForm.VERSION).put(form.code());
         out.putLong(append.timestampMs()).putLong(append.term());
         out.putLong(append.baseOffset()).putLong(append.endOffset());
         out.putInt(append.payloadBytes()).putInt(append.payloadCrc()).putInt(append.producersMax());
@@ -120,12 +72,12 @@ final class AppendCodec {
         return out.flip();
     }
 
-    private static byte[] writeSections(Sections sections, PartitionCommand.Append append) {
-        if (sections.kinds.isEmpty()) {
+    private static byte[] writeSections(AppendSections sections, PartitionCommand.Append append) {
+        if (sections.kinds().isEmpty()) {
             return NO_SECTIONS;
         }
         Encoder out = new Encoder();
-        sections.kinds.forEach(kind -> write(kind, append, out));
+        sections.kinds().forEach(kind -> write(kind, append, out));
         return out.toArray();
     }
 
@@ -180,16 +132,16 @@ final class AppendCodec {
         return new Delays(ended, begun);
     }
 
-    static PartitionCommand.Append decode(CommandCodec.Form form, ByteBuffer in) throws MalformedCommandException {
-        Sections sections = form.sections();
+    static PartitionCommand.Append decode(CommandForm form, ByteBuffer in) throws MalformedCommandException {
+        AppendSections sections = form.sections();
         PartitionCommand.Append append = append(in);
         boolean tagged = append.transactional();
-        if (!sections.kinds.isEmpty()) {
+        if (!sections.kinds().isEmpty()) {
             List<AppendEffect> effects = new ArrayList<>();
-            sections.kinds.forEach(kind -> effects.addAll(read(kind, in)));
+            sections.kinds().forEach(kind -> effects.addAll(read(kind, in)));
             append = append.with(effects);
-            if (Sections.of(append.effects(), tagged && sections.allowsTags()) != sections) {
-                throw new IllegalArgumentException(sections.unneeded);
+            if (AppendSections.of(append.effects(), tagged && sections.allowsTags()) != sections) {
+                throw new IllegalArgumentException(sections.unneeded());
             }
         }
         if (form.inline()) {

@@ -7,7 +7,6 @@ import io.gq.core.NodeId;
 import io.gq.core.QueueId;
 import io.gq.core.half.HalfMessageId;
 import io.gq.core.route.RouteId;
-import io.gq.partition.machine.command.CommandCodec.MalformedCommandException;
 import io.gq.partition.state.content.Content;
 import io.gq.partition.state.content.Contents;
 import io.gq.partition.state.content.IdChanges;
@@ -133,7 +132,7 @@ class CommandCodecTest {
         ByteBuffer newer = bytes(QUEUE_HEX.replace("0000000102", "0000000163"));
         assertThatThrownBy(() -> CommandCodec.decode(newer))
                 .isInstanceOfSatisfying(
-                        CommandCodec.MalformedCommandException.class,
+                        MalformedCommandException.class,
                         e -> assertThat(e.unknown()).isTrue());
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.gq.core.NodeId;
-import io.gq.partition.machine.command.CommandCodec.MalformedCommandException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

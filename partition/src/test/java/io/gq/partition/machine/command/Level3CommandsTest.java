@@ -187,8 +187,7 @@ class Level3CommandsTest {
         assertThat(CommandCodec.encode(command)).isEqualTo(bytes);
         for (int length = 0; length < bytes.remaining(); length++) {
             ByteBuffer cut = bytes.slice(0, length);
-            assertThatThrownBy(() -> CommandCodec.decode(cut))
-                    .isInstanceOf(CommandCodec.MalformedCommandException.class);
+            assertThatThrownBy(() -> CommandCodec.decode(cut)).isInstanceOf(MalformedCommandException.class);
         }
     }
 }

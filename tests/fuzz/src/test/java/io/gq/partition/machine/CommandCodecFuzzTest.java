@@ -19,7 +19,7 @@ import io.gq.partition.log.CleaningProgress;
 import io.gq.partition.machine.command.AppendEffect;
 import io.gq.partition.machine.command.BatchDescriptor;
 import io.gq.partition.machine.command.CommandCodec;
-import io.gq.partition.machine.command.CommandCodec.MalformedCommandException;
+import io.gq.partition.machine.command.MalformedCommandException;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.state.content.Content;
 import io.gq.partition.state.content.IdChanges;
