@@ -19,6 +19,7 @@ import io.gq.client.consumer.Consumer;
 import io.gq.core.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -48,6 +49,8 @@ import picocli.CommandLine.Parameters;
             "gq-admin delete-records logs --partition 0 --before-offset 1000"
         })
 public final class DeleteRecordsCommand extends ClientCommand {
+
+    private static final Duration QUEUES_WAIT = Duration.ofSeconds(5);
 
     @Parameters(paramLabel = "TOPIC", description = "Topic name.")
     String topic = "";
@@ -117,12 +120,19 @@ public final class DeleteRecordsCommand extends ClientCommand {
         return ExitCodes.OK;
     }
 
-    /** Unlike waiting records, dead letters are not protected by their queue. */
+    /** Unlike waiting records, dead letters are not protected by their queue. Only this warning needs the controller. */
     private String deadLetters(GqClient client, Duration limit) {
-        return client.queues().within(limit).list().stream()
-                .filter(queue -> queue.deadLetterTopic().equals(topic))
-                .map(queue -> " The deleted dead letters of queue " + queue.name() + " can no longer be redriven.")
-                .collect(Collectors.joining());
+        try {
+            return client.queues().within(Collections.min(List.of(limit, QUEUES_WAIT))).list().stream()
+                    .filter(queue -> queue.deadLetterTopic().equals(topic))
+                    .map(queue -> " The deleted dead letters of queue " + queue.name() + " can no longer be redriven.")
+                    .collect(Collectors.joining());
+        } catch (GqException e) {
+            if (!e.code().retriable()) {
+                throw e;
+            }
+            return " The queues could not be read, so the topic may hold dead letters that could still be redriven.";
+        }
     }
 
     /** Returns the first offset to keep in each partition, or empty to keep none. */
