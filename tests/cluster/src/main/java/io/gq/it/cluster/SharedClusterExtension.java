@@ -47,7 +47,13 @@ final class SharedClusterExtension implements BeforeEachCallback, ParameterResol
             ClusterFixture present = cluster;
             if (present == null || !present.name().equals(name)) {
                 close();
-                present = ClusterFixture.named(name).profile(profile).kafka().start();
+                // Leaders must return to a restarted broker while a short test still runs. Only SHIPPED balances at
+                // all.
+                present = ClusterFixture.named(name)
+                        .set("balance.delay", "2s")
+                        .profile(profile)
+                        .kafka()
+                        .start();
                 cluster = present;
             }
             return present;

@@ -14,6 +14,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Permission;
 import io.gq.core.security.ResourceType;
+import io.gq.it.cluster.Profile;
 import io.gq.testing.TestProvider;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class JwtBenchmark {
     @Test
     void compare(@TempDir Path keys) throws Exception {
         try (TestProvider provider = new TestProvider(InstantSource.system());
-                SecuredCluster cluster = new SecuredCluster(keys)) {
+                SecuredCluster cluster = new SecuredCluster(keys, Profile.PROCESSES)) {
             cluster.populate();
             String token = cluster.user("local");
             cluster.grant("local", Operation.ALL, ResourceType.TOPIC, TOPIC);

@@ -21,6 +21,7 @@ import io.gq.core.security.Permission;
 import io.gq.core.security.ResourceType;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
 import io.gq.proto.v1.AclBinding;
 import io.gq.proto.v1.AclList;
 import io.gq.proto.v1.BrokerGrpc;
@@ -77,8 +78,13 @@ final class SecuredCluster implements AutoCloseable {
     private String offsetReset;
 
     SecuredCluster(Path keys) throws Exception {
+        this(keys, Profile.EMBEDDED);
+    }
+
+    SecuredCluster(Path keys, Profile profile) throws Exception {
         certificates = TestCertificates.make(keys, "broker");
         ClusterFixture.Builder builder = ClusterFixture.named("access")
+                .profile(profile)
                 .nodes(2)
                 .kafka()
                 .set("peer_identities", "broker")

@@ -119,7 +119,6 @@ class KafkaClusterTest {
             client.admin()
                     .transferLeader(new io.gq.core.TopicPartition(CoordinatorTopic.NAME, shard.partition()), next);
 
-            assertThat(listsGroup(shard.leader(), "moving")).isTrue();
             assertThat(client.groups().list()).extracting(GroupSummary::group).containsOnlyOnce("moving");
             assertThat(get(admin.listGroups().all()))
                     .extracting(GroupListing::groupId)

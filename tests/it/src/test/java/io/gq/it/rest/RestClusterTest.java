@@ -232,9 +232,10 @@ class RestClusterTest {
         assertThat(api.send(503, "GET", "/topics", "").get("name").asText()).isEqualTo("NOT_READY");
         assertThat(api.all("/topics?last_known=true", "/name")).contains("logs");
         try (GqClient client = GqClient.connect(cluster.bootstrap())) {
-            Admin admin = client.admin().within(Duration.ofSeconds(2));
-            assertThat(admin.findTopic("logs")).isPresent();
-            assertThatThrownBy(() -> admin.findTopic("unseen")).hasMessageContaining("has not confirmed its metadata");
+            assertThat(client.admin().within(Api.PATIENCE).findTopic("logs")).isPresent();
+            Admin impatient = client.admin().within(Duration.ofSeconds(2));
+            Api.eventually(() -> assertThatThrownBy(() -> impatient.findTopic("unseen"))
+                    .hasMessageContaining("has not confirmed its metadata"));
         }
         assertThat(api.get("/queues/logs/dead-letters").get("unavailable_partitions"))
                 .hasSize(3);

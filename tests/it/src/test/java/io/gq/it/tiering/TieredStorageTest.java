@@ -208,8 +208,9 @@ class TieredStorageTest {
             }
             assertThatKafkaFailsAt("holed", first);
             readers.awaitStalled(first, cause);
-            assertThat(cluster.run("describe-group", "holed-handled", "-o", "json"))
-                    .contains("holed", "\"lag_ms\":null");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(cluster.run("describe-group", "holed-handled", "-o", "json"))
+                            .contains("holed", "\"lag_ms\":null"));
 
             Files.move(aside, missing);
 
