@@ -201,7 +201,6 @@ class TransactionalClientsTest {
                 });
     }
 
-    /** The shared cluster may still be moving the shard's leadership back after another test's kill. */
     private void assertOneTransactionIsOpen() {
         assertThat(coordinator().metric("gq_transactions_open")).hasValue(1.0);
     }

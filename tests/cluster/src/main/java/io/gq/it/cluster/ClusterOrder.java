@@ -11,13 +11,13 @@ public final class ClusterOrder implements ClassOrderer {
     @Override
     public void orderClasses(ClassOrdererContext context) {
         context.getClassDescriptors()
-                .sort(Comparator.<ClassDescriptor>comparingInt(ClusterOrder::rank)
+                .sort(Comparator.comparing(ClusterOrder::sharedProfile)
                         .thenComparing(test -> test.getTestClass().getName()));
     }
 
-    private static int rank(ClassDescriptor test) {
+    private static String sharedProfile(ClassDescriptor test) {
         return test.findAnnotation(SharedCluster.class)
-                .map(shared -> shared.value().ordinal())
-                .orElse(-1);
+                .map(shared -> shared.value().name())
+                .orElse("");
     }
 }
