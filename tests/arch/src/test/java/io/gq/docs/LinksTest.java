@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Folders, scripts and settings that the pages name exist. */
 class LinksTest {
 
-    private static final Pattern SCRIPT = Pattern.compile("(?:scripts|bin)/[a-z-]+(?:\\.sh)?|(?:tools|tests|integrations)/(?!lib\\.)[a-z/-]+\\.sh");
+    private static final Pattern SCRIPT =
+            Pattern.compile("(?:scripts|bin)/[a-z-]+(?:\\.sh)?|(?:tools|tests|integrations)/(?!lib\\.)[a-z/-]+\\.sh");
     private static final Pattern FOLDER = Pattern.compile("^\\| `([a-z]+)/`", Pattern.MULTILINE);
     private static final Pattern NAME = Pattern.compile("`([a-z._]+)`");
     private static final Pattern SETTING = Pattern.compile("`((?!gq_)[a-z]+(?:[._][a-z]+)*_[a-z_]+)`");
