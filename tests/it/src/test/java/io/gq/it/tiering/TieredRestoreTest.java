@@ -35,6 +35,7 @@ class TieredRestoreTest {
                 ClusterFixture.named("tiered-target")
                         .nodes(1)
                         .set("storage.stored_bytes_max", DISK_MB + "MB")
+                        .set("storage.disk_check_interval", "50ms")
                         .set("storage.disk_reserve_bytes", "1MB"),
                 folder.resolve("store"));
         source.topics.create("history", 1, 1, EAGER);
@@ -54,10 +55,11 @@ class TieredRestoreTest {
 
         target.run("restore", "--from", backup);
 
-        assertThat(target.objects(target.topics.info("history"))).isNotEmpty();
         // The broker checks its disk only periodically, so a fast restore could also finish by overfilling it.
         await().atMost(TieredCluster.PATIENCE)
                 .until(() -> target.brokers.node(1).metric("gq_disk_free_bytes").orElseThrow() > 1 << 20);
+        target.awaitEvicted("history");
+        assertThat(target.objects(target.topics.info("history"))).isNotEmpty();
         target.assertConsumes("history", 0, RECORDS);
     }
 }
