@@ -55,11 +55,13 @@ class TieredRestoreTest {
 
         target.run("restore", "--from", backup);
 
-        // The broker checks its disk only periodically, so a fast restore could also finish by overfilling it.
-        await().atMost(TieredCluster.PATIENCE)
-                .until(() -> target.brokers.node(1).metric("gq_disk_free_bytes").orElseThrow() > 1 << 20);
-        target.awaitEvicted("history");
-        assertThat(target.objects(target.topics.info("history"))).isNotEmpty();
+        // The broker checks its disk only periodically, so a fast restore can finish by overfilling it, even before the
+        // first upload.
+        await().atMost(TieredCluster.PATIENCE).untilAsserted(() -> {
+            assertThat(target.objects(target.topics.info("history"))).isNotEmpty();
+            assertThat(target.brokers.node(1).metric("gq_disk_free_bytes").orElseThrow())
+                    .isGreaterThan(1 << 20);
+        });
         target.assertConsumes("history", 0, RECORDS);
     }
 }
