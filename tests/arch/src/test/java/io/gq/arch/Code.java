@@ -25,9 +25,10 @@ final class Code {
     /** The Ratis package below which the module {@code raft} has classes of its own. */
     static final String RATIS_PACKAGE = "org.apache.ratis.server";
 
-    /** Every class, in any package, that is compiled from a module's main sources. The module {@code testing} never ships. */
+    /** Every class, in any package, that is compiled from a module's main sources, unless they are generated. The module {@code testing} never ships. */
     static final JavaClasses MAIN = new ClassFileImporter()
             .withImportOption(location -> !location.contains("!/picocli/")) // the CLI's jar has a copy of it
+            .withImportOption(location -> !location.contains("/io/gq/proto/"))
             .importLocations(moduleLocations());
 
     private Code() {}

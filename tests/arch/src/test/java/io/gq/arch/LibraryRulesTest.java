@@ -64,8 +64,6 @@ class LibraryRulesTest {
     @Test
     void shouldKnowNoGuava() {
         noClasses()
-                .that()
-                .resideOutsideOfPackage("io.gq.proto..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("com.google.common..")
@@ -76,8 +74,7 @@ class LibraryRulesTest {
     void shouldUseGrpcStubsOnlyAtTheDoors() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(
-                        "io.gq.proto..", "io.gq.broker.grpc..", "io.gq.broker.peer..", "io.gq.client.internal..")
+                .resideOutsideOfPackages("io.gq.broker.grpc..", "io.gq.broker.peer..", "io.gq.client.internal..")
                 .and()
                 .haveNameNotMatching("io\\.gq\\.broker\\.\\w+\\.\\w+Endpoint")
                 .should()
@@ -90,7 +87,7 @@ class LibraryRulesTest {
     void shouldUseGrpcMethodsOnlyInTheBrokerAndTheSdk() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.gq.proto..", "io.gq.broker..", "io.gq.client..")
+                .resideOutsideOfPackages("io.gq.broker..", "io.gq.client..")
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.gq.proto..").and(nameMatching(".*Grpc")))
                 .check(Code.MAIN);

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ModuleArrowsTest {
 
     private static final Map<String, List<String>> MAY_KNOW = Map.ofEntries(
-            Map.entry("proto", List.of()),
             Map.entry("core", List.of()),
             Map.entry("console", List.of("core")),
             Map.entry("store", List.of("core")),

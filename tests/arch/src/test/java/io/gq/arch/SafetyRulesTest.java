@@ -39,7 +39,6 @@ class SafetyRulesTest {
         List<String> unmarked = Code.MAIN.stream()
                 .map(JavaClass::getPackage)
                 .distinct()
-                .filter(location -> !location.getName().startsWith("io.gq.proto"))
                 .filter(location -> !location.isAnnotatedWith(NullMarked.class))
                 .map(JavaPackage::getName)
                 .sorted()

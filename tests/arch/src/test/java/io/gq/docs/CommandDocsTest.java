@@ -33,6 +33,10 @@ class CommandDocsTest {
     private static final Pattern MODULES = Pattern.compile("-pl ([^ ]+)");
     private static final Pattern TESTS = Pattern.compile("-Dtest=([^ ]+)");
 
+    private static final CommandLine GQ = Gq.commandLine(terminal());
+    private static final CommandLine ADMIN = GqAdmin.commandLine(terminal());
+    private static final CommandLine BENCH = GqBench.commandLine(terminal());
+
     static Stream<List<String>> toolCommands() {
         return commands().filter(words -> words.get(0).matches("(bin/)?gq(-admin)?"));
     }
@@ -45,9 +49,7 @@ class CommandDocsTest {
     @MethodSource("toolCommands")
     void shouldParseDocumentedCommand(List<String> words) {
         boolean bench = words.get(1).equals("bench");
-        CommandLine parser = bench
-                ? GqBench.commandLine(terminal())
-                : words.get(0).endsWith("gq-admin") ? GqAdmin.commandLine(terminal()) : Gq.commandLine(terminal());
+        CommandLine parser = bench ? BENCH : words.get(0).endsWith("gq-admin") ? ADMIN : GQ;
         String[] arguments = words.stream().skip(bench ? 2 : 1).toArray(String[]::new);
 
         assertThatNoException().isThrownBy(() -> parser.parseArgs(arguments));
@@ -66,8 +68,7 @@ class CommandDocsTest {
     @ParameterizedTest
     @ValueSource(strings = {"create-topic", "alter-topic"})
     void shouldListTopicSettingsInHelp(String command) {
-        String help = GqAdmin.commandLine(terminal())
-                .getSubcommands()
+        String help = ADMIN.getSubcommands()
                 .get(command)
                 .getUsageMessage(CommandLine.Help.Ansi.OFF)
                 .replaceAll("\\s+", " ");
