@@ -82,6 +82,9 @@ is_selected() {
   return 1
 }
 
+# Only CI's whole list says which check is the next.
+overlaps() { $ci && [ ${#patterns[@]} -eq 0 ] && [ -n "${property[$1.beside]:-}" ]; }
+
 form_of() { if $ci; then echo "${property[$1.ci]}"; else echo "$form"; fi; }
 
 folder_of() { if $ci; then echo "target/ci/$1"; else echo "target/check-results/$form/$1"; fi; }
@@ -112,13 +115,14 @@ obstacle_of() {
 
 # execute <name> <folder>: runs a check, and writes its result, seconds and reason to a file. It runs in a subshell.
 execute() {
-  local name=$1 folder=$2 limit=${property[$1.limit]:-3600} begin=$SECONDS code=0 verdict=failed why='' pid
+  local name=$1 folder=$2 limit=${property[$1.limit]:-3600} begin=$SECONDS code=0 verdict=failed why='' pid niceness=0
+  if overlaps "$name"; then niceness=19; fi
   set -m # without job control, a background command ignores SIGINT, which some checks send
-  CHECK_DIR=$GQ_ROOT/$folder timeout --kill-after 120 "$limit" bash -c "$(command_of "$name")" < /dev/null > "$folder/output.log" 2>&1 &
+  CHECK_DIR=$GQ_ROOT/$folder timeout --kill-after 120 "$limit" nice -n "$niceness" bash -c "$(command_of "$name")" < /dev/null > "$folder/output.log" 2>&1 &
   pid=$!
   set +m
   trap 'kill "$pid" 2> /dev/null; wait; exit 1' TERM HUP
-  if $ci && [ -z "${property[$name.beside]:-}" ]; then tail -n +1 -s 0.1 -F --pid "$pid" "$folder/output.log" >&2 2> /dev/null & fi
+  if $ci && ! overlaps "$name"; then tail -n +1 -s 0.1 -F --pid "$pid" "$folder/output.log" >&2 2> /dev/null & fi
   wait "$pid" || code=$?
   wait
   if [ "$code" = "${property[$name.unable]:-}" ]; then
@@ -264,8 +268,7 @@ trap interrupt INT TERM HUP
 if $ci; then rm -rf target/ci; fi
 for name in "${selected[@]}"; do
   start "$name"
-  # In any selection but CI's whole list, the next check may be one with a cluster.
-  if ! $ci || [ ${#patterns[@]} -gt 0 ] || [ -z "${property[$name.beside]:-}" ]; then finish_running; fi
+  overlaps "$name" || finish_running
 done
 finish_running
 

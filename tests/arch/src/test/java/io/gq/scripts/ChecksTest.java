@@ -132,10 +132,11 @@ class ChecksTest {
     }
 
     @Test
-    void shouldOverlapOnlyTheMarkedCheckWithTheNext() throws Exception {
+    void shouldOverlapOnlyTheMarkedChecksWithTheNextAtTheLowestPriority() throws Exception {
         list("""
-                check waits 'until [ -e target/second ]; do sleep 0.05; done; sleep 0.3; touch target/first' ci=full beside=next limit=60
-                check signals 'touch target/second' ci=full
+                check waits 'until [ -e target/third ]; do sleep 0.05; done; sleep 0.3; touch target/first' ci=full beside=next limit=60
+                check yields '[ "$(nice)" = 19 ]' ci=full beside=next
+                check signals 'touch target/third' ci=full
                 check alone '[ -e target/first ]' ci=full
                 """);
 
