@@ -88,6 +88,8 @@
     <palantir.version>2.103.0</palantir.version>
     <!-- Measured only where a module sets a minimum: it takes a fifth of the tests' processor time. -->
     <jacoco.skip>true</jacoco.skip>
+    <!-- Whether a profile selects too few tests for that minimum. -->
+    <test.partial>false</test.partial>
     <jacoco.minimum>0.80</jacoco.minimum>
     <jacoco.argLine/>
     <test.jvm.args/>
@@ -96,8 +98,8 @@
     <!-- For each test and lifecycle method without a @Timeout of its own. -->
     <test.timeout>15 m</test.timeout>
     <!-- The tags of tests that run only with -Pbrokers. -->
-    <test.slow>(cluster | node) &amp; !smoke</test.slow>
-    <excludedGroups>long | (${test.slow})</excludedGroups>
+    <test.brokers>(cluster | node) &amp; !smoke</test.brokers>
+    <excludedGroups>long | slow | (${test.brokers})</excludedGroups>
     <test.seeds.full>false</test.seeds.full>
     <!-- RocksDB's jar holds a library of 17 MB for each of 15 platforms. An archive keeps its own, and on macOS also Linux's, for the container image. -->
     <gq.platform>linux-x86_64</gq.platform>
@@ -210,7 +212,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{jacoco.argLine} ${test.jvm.args} -Dgq.seeds.full=${test.seeds.full} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <!-- With only the C1 compiler, the default code cache is too small for a broker and its clients. -->
+            <argLine>@{jacoco.argLine} ${test.jvm.args} -Dgq.seeds.full=${test.seeds.full} -Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
             <properties>
@@ -323,21 +326,36 @@
 
   <profiles>
     <profile>
-      <!-- The simulations with all their seeds, of which a plain `mvn verify` runs a tenth. -->
+      <!-- The tests that a plain `mvn verify` leaves out because each takes several seconds. -->
+      <id>slow</id>
+      <properties>
+        <groups>slow &amp; !simulation</groups>
+        <excludedGroups>long</excludedGroups>
+        <test.partial>true</test.partial>
+        <surefire.reportNameSuffix>slow</surefire.reportNameSuffix>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The simulations with all their seeds, of which a plain `mvn verify` runs a tenth. Its folder lets it run beside another build. -->
       <id>seeds</id>
       <properties>
         <groups>simulation</groups>
         <excludedGroups>long</excludedGroups>
         <test.seeds.full>true</test.seeds.full>
+        <test.partial>true</test.partial>
         <surefire.reportNameSuffix>seeds</surefire.reportNameSuffix>
       </properties>
+      <build>
+        <directory>${project.basedir}/target/seeds</directory>
+      </build>
     </profile>
     <profile>
       <!-- The tests with brokers that a plain `mvn verify` leaves out. Use -T1, so that only one module runs clusters at a time. -->
       <id>brokers</id>
       <properties>
-        <groups>${test.slow}</groups>
+        <groups>${test.brokers}</groups>
         <excludedGroups>long</excludedGroups>
+        <test.partial>true</test.partial>
         <surefire.reportNameSuffix>brokers</surefire.reportNameSuffix>
       </properties>
     </profile>

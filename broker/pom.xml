@@ -11,7 +11,7 @@
   <name>gq-broker</name>
   <description>The node: composition, routing, gRPC front door, security, HTTP, metrics, Main</description>
   <properties>
-    <test.forks>4</test.forks>
+    <test.forks>2</test.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId></dependency>

@@ -11,7 +11,7 @@
   <name>gq-controller</name>
   <description>Deterministic machine of cluster metadata, placement, balancing</description>
   <properties>
-    <jacoco.skip>false</jacoco.skip>
+    <jacoco.skip>${test.partial}</jacoco.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId></dependency>

@@ -11,7 +11,7 @@
   <name>gq-coordinator</name>
   <description>Deterministic machine of consumer groups</description>
   <properties>
-    <jacoco.skip>false</jacoco.skip>
+    <jacoco.skip>${test.partial}</jacoco.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId></dependency>

@@ -11,7 +11,7 @@
   <name>gq-core</name>
   <description>Vocabulary and contracts: ids, record batch, errors, StateMachine, StateStore</description>
   <properties>
-    <jacoco.skip>false</jacoco.skip>
+    <jacoco.skip>${test.partial}</jacoco.skip>
   </properties>
   <dependencies>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

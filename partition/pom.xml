@@ -11,7 +11,7 @@
   <name>gq-partition</name>
   <description>Deterministic machine of one partition and its segment storage</description>
   <properties>
-    <jacoco.skip>false</jacoco.skip>
+    <jacoco.skip>${test.partial}</jacoco.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId></dependency>

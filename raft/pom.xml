@@ -10,10 +10,6 @@
   <artifactId>gq-raft</artifactId>
   <name>gq-raft</name>
   <description>The only code that knows Apache Ratis: hosts many groups in one process</description>
-  <properties>
-    <jacoco.skip>false</jacoco.skip>
-    <test.forks>3</test.forks>
-  </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
@@ -42,4 +38,15 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- The minimum coverage needs the tests with several replicas, which are slow. So it is measured here, with all tests. -->
+      <id>slow</id>
+      <properties>
+        <groups>!long</groups>
+        <jacoco.skip>false</jacoco.skip>
+        <test.forks>3</test.forks>
+      </properties>
+    </profile>
+  </profiles>
 </project>

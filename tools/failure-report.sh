@@ -38,7 +38,7 @@ report_failure() {
   done < "$1/logs.txt"
   [ ! -s "$1/logs.txt" ] || echo "-- $(wc -l < "$1/logs.txt") logs are kept in $1/logs"
   if grep -qa '^\[ERROR\]' "$1/output.log"; then
-    for report in {*,*/*}/target/surefire-reports/*.txt; do
+    for report in {*,*/*}/target/{,seeds/}surefire-reports/*.txt; do
       if [ "$report" -nt "$1/started" ]; then grep -a -A 6 -E ' -- Time elapsed.*<<< (FAILURE|ERROR)!' "$report" || true; fi
     done | sed -n '1,40p' | cut -c 1-240
     echo "-- errors"

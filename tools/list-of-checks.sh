@@ -11,20 +11,23 @@
 #   fails=REGEX     A matching line of output fails the check, whatever its exit code.
 #   shows=REGEX     Matching lines of output appear in the summary, even if the check passes.
 #   logs=FOLDER     Brokers' logs are kept here, although the output does not name it.
-#   beside=next     The next check runs at the same time. Only for checks without a cluster or timers.
+#   beside=next     In CI, it runs beside the next check, at the lowest priority. Only for checks without a cluster or timers.
 #   role=build      It builds what the others use, so it precedes any selection outside CI, and is never resumed.
 
 # Maven skips the dependants of a module that fails, so failed tests are ignored and found in the output instead. After the first build,
 # only stale files are compiled, and the archives, which have no tests, are left alone.
-again='-Djacoco.skip -Dmaven.test.failure.ignore -Dmaven.compiler.useIncrementalCompilation=false -pl !dist'
+again='-Dmaven.test.failure.ignore -Dmaven.compiler.useIncrementalCompilation=false -pl !dist'
 failed_tests='^\[ERROR\] (Tests run:|.*individual test results)'
 unavailable_cells='^\|.*unavailable'
 
 check tools .ci/install-tools.sh ci=full
 check verify 'mvn -B verify' ci=full
+check slow "mvn -B verify -Pslow $again" ci=full fails="$failed_tests"
+
+# The tests with brokers leave the processors idle most of the time.
 check static tools/lint.sh ci=full beside=next
-check seeds "mvn -B verify -Pseeds $again" ci=full fails="$failed_tests"
-check alerts 'tests/monitoring/check.sh --install' ci=full needs=jq
+check seeds 'mvn -B test -Pseeds -pl tests/simulation -am -Dmaven.test.failure.ignore' ci=full fails="$failed_tests" beside=next
+check alerts 'tests/monitoring/check.sh --install' ci=full needs=jq beside=next
 # The mark tells chaos.sh that it need not build again.
 check brokers "mvn -B -T1 verify -Pbrokers $again && touch tests/chaos/target/built" ci=full fails="$failed_tests"
 

@@ -11,8 +11,7 @@
   <name>gq-tests-it</name>
   <description>Integration tests, on real brokers</description>
   <properties>
-    <!-- With only the C1 compiler, the default code cache is too small for brokers, tools and Kafka's clients in one JVM. -->
-    <test.jvm.args>-Dgq.it.archives=${maven.multiModuleProjectDirectory}/target/archives -XX:ReservedCodeCacheSize=240m</test.jvm.args>
+    <test.jvm.args>-Dgq.it.archives=${maven.multiModuleProjectDirectory}/target/archives</test.jvm.args>
     <test.timeout>3 m</test.timeout>
   </properties>
   <dependencies>

@@ -46,12 +46,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three whole nodes in one process: an older copy of the data directory of one is put back. */
 @Timeout(120)
+@Tag("slow")
 class OlderCopyTest {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();

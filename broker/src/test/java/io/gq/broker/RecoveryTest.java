@@ -38,12 +38,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole node, alone: no other replica can rebuild a corrupt log, so an operator has to recover it. */
 @Timeout(120)
+@Tag("slow")
 class RecoveryTest {
 
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);

@@ -34,12 +34,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One broker with mutual TLS on all listeners that brokers use, in this process. */
 @Timeout(120)
+@Tag("slow")
 class SecuredBrokerTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -33,12 +33,14 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of the first feature level whose brokers all run this version, in this process. */
 @Timeout(120)
+@Tag("slow")
 class UpgradeTest {
 
     private static final String CLUSTER = "0b7c1f5e-6a57-4c1e-9a44-5d5a0e1d7a11";

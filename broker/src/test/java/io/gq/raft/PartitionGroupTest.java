@@ -43,10 +43,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real partition as a Raft group of three. */
+@Tag("slow")
 final class PartitionGroupTest {
 
     private static final int RECORD_BYTES = 4_000;

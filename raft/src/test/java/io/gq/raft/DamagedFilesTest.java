@@ -21,10 +21,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whichever file of a Raft server is damaged, its replica either has all that it acknowledged, or does not open. */
+@Tag("slow")
 final class DamagedFilesTest {
     private static final TermIndex LAST = TermIndex.valueOf(1, 2);
 

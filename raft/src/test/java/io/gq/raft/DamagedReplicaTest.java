@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A copy that is, or is taken for, damaged: nothing of it is given up while the group may need it. */
+@Tag("slow")
 final class DamagedReplicaTest {
 
     private static final int BLOCK_BYTES = 4096;

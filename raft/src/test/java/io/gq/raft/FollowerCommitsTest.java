@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower believes what its leader says of a commit, and nobody else, and only of entries it has. */
+@Tag("slow")
 final class FollowerCommitsTest {
 
     private static final int TERM = 3;

@@ -25,10 +25,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.server.impl.JvmPause;
 import org.apache.ratis.server.impl.LateWin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Elections that are started from outside, as a dead leader's survivors do: right, wrong, late and at once. */
+@Tag("slow")
 final class ForcedElectionTest {
 
     private static final RaftConfig PATIENT = TestCluster.quickConfig()

@@ -18,12 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How entries reach the followers when the way there is bad. */
 @Timeout(120)
+@Tag("slow")
 final class GroupAppenderTest {
 
     private static final Duration CUTTING = Duration.ofSeconds(5);

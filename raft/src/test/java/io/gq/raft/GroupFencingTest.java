@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.impl.PooledDivision;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group whose disk or machine fails is closed, and it alone. */
+@Tag("slow")
 final class GroupFencingTest {
 
     @TempDir

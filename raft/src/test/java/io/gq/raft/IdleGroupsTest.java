@@ -15,10 +15,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group without traffic sends no heartbeats, and still notices every failure without help from the broker. */
+@Tag("slow")
 final class IdleGroupsTest {
     /** Longer than the longest election timeout. */
     private static final Duration SILENCE = Duration.ofSeconds(2);

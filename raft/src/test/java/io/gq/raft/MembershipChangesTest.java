@@ -26,10 +26,12 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that are dismissed and admitted while leaders change. See docs/internals/design/ratis.md. */
+@Tag("slow")
 final class MembershipChangesTest {
 
     @TempDir

@@ -19,12 +19,14 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The servers of a cluster talk TLS, and to nobody but each other. */
 @Timeout(90)
+@Tag("slow")
 final class RaftTlsTest {
 
     private static final int READ_TIMEOUT_MS = 5_000;

@@ -24,10 +24,12 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.TimeDuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Ratis 3.3.0 does without us: why there are measures. See docs/internals/design/ratis.md. */
+@Tag("slow")
 final class RatisAloneTest {
 
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));

@@ -21,10 +21,12 @@ import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The membership changes of moves, with restarts between their steps. See docs/internals/design/moves.md. */
+@Tag("slow")
 final class ReplicaMoveTest {
 
     private static final Duration LONG = TestCluster.LONG;

@@ -16,10 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a replica that is damaged, distrusted, wiped or far behind comes back. */
+@Tag("slow")
 final class ReplicaReturnTest {
 
     @TempDir

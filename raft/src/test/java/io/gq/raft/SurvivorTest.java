@@ -24,10 +24,12 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group is restarted from its replica on the first host, and the abandoned replicas return. */
+@Tag("slow")
 final class SurvivorTest {
 
     @TempDir

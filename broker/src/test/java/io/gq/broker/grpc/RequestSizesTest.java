@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The fixture's services respond to any batch above 1 MB with an error, so a response shows that the request was received. */
@@ -49,6 +50,7 @@ class RequestSizesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReleaseTheReservationOfEachLargeRequest() throws Exception {
         try (FrontDoorFixture f = new FrontDoorFixture("max_message_size=4MB", "produce.process_bytes_max=8MB")) {
             ProduceCall call = new ProduceCall(f.channel());

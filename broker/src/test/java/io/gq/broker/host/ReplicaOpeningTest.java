@@ -28,10 +28,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real Raft servers; the third comes back from its disk, and is brought up as its broker does it. */
+@Tag("slow")
 class ReplicaOpeningTest {
 
     private static final NodeId THIRD = new NodeId(3);

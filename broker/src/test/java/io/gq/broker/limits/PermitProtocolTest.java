@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,6 +41,7 @@ class PermitProtocolTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void shouldNeverExceedConcurrencyAndRecoverAfterFaults(long seed) {
         random.setSeed(seed);
         limit(3, "");

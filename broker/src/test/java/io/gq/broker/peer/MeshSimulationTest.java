@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Beacons, clocks of silence, obituaries and elections together, on a manual clock; {@link ToyCluster} checks every leader. */
@@ -109,6 +110,7 @@ class MeshSimulationTest {
 
     /** Kills, pauses, one-way cuts and slow links at random: safe all the time, and led again once all is well among a majority. */
     @Test
+    @Tag("slow")
     void shouldStaySafeAndBlameOnlyWhoWasSilentWhateverHappens() {
         for (int seed = 0; seed < 150; seed++) {
             Random random = new Random(seed);

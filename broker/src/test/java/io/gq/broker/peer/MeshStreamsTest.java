@@ -33,6 +33,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two meshes with real streams on loopback; how long anything takes is not looked at. */
@@ -87,6 +88,7 @@ class MeshStreamsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSeeItAgainOverANewConnectionWhenTheOldOneCarriesNothingAnyMore() throws Exception {
         config = withSilence(Duration.ofSeconds(2));
         Node two = new Node(2, "c");

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AppendTimesTest {
@@ -27,6 +28,7 @@ class AppendTimesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepFewMarksHoweverLongItLooks() {
         for (int minute = 1; minute <= 60 * 24 * 60; minute++) {
             times.note(minute, minute * 60_000L, 0);

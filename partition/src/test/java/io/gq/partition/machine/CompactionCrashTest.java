@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CompactionCrashTest {
@@ -43,6 +44,7 @@ class CompactionCrashTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepTheTableWhenThePowerFailsInAnyFileOperationOfAPass() {
         Seeds.check(4, seeds -> {
             int operation = 1;

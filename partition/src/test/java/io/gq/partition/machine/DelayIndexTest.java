@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +53,7 @@ class DelayIndexTest {
 
     @ParameterizedTest
     @EnumSource(names = {"NONE", "ZSTD"})
+    @Tag("slow")
     void shouldDeliverHugeShuffledBatchesInDueOrderWithFewSmallCommands(Compression compression) {
         List<Record> records = shuffled(30_000);
         partition.send(batch(compression, records.subList(0, 20_000)));

@@ -6,9 +6,11 @@ import io.gq.testing.Seeds;
 import io.gq.testing.SimulatedGroup;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class DelaySimulationTest {
 
     private static final int SEEDS = Integer.getInteger("gq.delay.seeds", 20);

@@ -30,8 +30,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class HalfMessageSimulationTest {
 
     private static final int SEEDS = Integer.getInteger("gq.half.seeds", 20);

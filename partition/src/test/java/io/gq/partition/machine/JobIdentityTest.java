@@ -16,6 +16,7 @@ import io.gq.partition.state.content.Content;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,7 @@ class JobIdentityTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKnowMoreIdsThanLevel2Kept() {
         assertThat(jobs.enqueue(205_000, i -> job("j" + i))).isZero();
 

@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a queue costs whose first record is stuck while workers go on behind it. */
+@Tag("slow")
 class QueueHolesTest {
 
     private static final QueueId QUEUE = new QueueId(new UUID(5, 5));

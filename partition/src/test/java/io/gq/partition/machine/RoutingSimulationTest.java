@@ -33,8 +33,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RoutingSimulationTest {
     private static final int SEEDS = Integer.getInteger("gq.routing.seeds", 20);
 

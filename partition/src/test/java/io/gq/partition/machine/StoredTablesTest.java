@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,6 +96,7 @@ class StoredTablesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBoundTheReplayOfAllPartitionsTogether() throws IOException {
         CheckpointScheduler scheduler = new CheckpointScheduler(new TableMemory(1 << 30, () -> {}), Runnable::run);
         List<DirectGroup> groups = new ArrayList<>();

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,6 +103,7 @@ class TieredQueueTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldIndexOnlyAWindowOfAHistoryThatMayExceedTheDisks() {
         int records = 150_000;
         String[] keys = IntStream.range(0, 1_000)

@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random operations on each kind of {@link Rows}, compared with a TreeMap. */
@@ -26,6 +27,7 @@ class RowsModelTest {
     private static final HexFormat HEX = HexFormat.of();
 
     @Test
+    @Tag("slow")
     void shouldMatchTheModelThroughCheckpointsFailuresAndSnapshots() {
         Seeds.check(40, seeds -> new Replica(seeds).run());
     }

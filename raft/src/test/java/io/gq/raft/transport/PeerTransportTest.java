@@ -38,12 +38,14 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two transports on the loopback, before servers that the test plays. */
 @Timeout(60)
+@Tag("slow")
 final class PeerTransportTest {
 
     private static final RaftPeerId SECOND = RaftPeerId.valueOf("2");

@@ -21,12 +21,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage to synced blocks is reported, and a torn write is not. */
+@Tag("slow")
 final class WalDamageTest {
     private static final Path ROOT = Path.of("/");
     private static final Path DIRECTORY = ROOT.resolve("wal");

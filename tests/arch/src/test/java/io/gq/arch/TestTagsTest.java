@@ -37,12 +37,22 @@ class TestTagsTest {
         assertThat(SOURCES.values().stream()
                         .flatMap(source -> TAG.matcher(source).results())
                         .map(tag -> tag.group(1)))
-                .containsOnly("cluster", "node", "smoke", "simulation", "long");
+                .containsOnly("cluster", "node", "smoke", "slow", "simulation", "long");
     }
 
     @Test
     void shouldRunEveryScaledSimulationWithAllSeeds() {
         assertTagged("Seeds.scaled(", "@Tag(\"simulation\")");
+    }
+
+    /** The check of all seeds builds only the simulation and the broker's modules. */
+    @Test
+    void shouldHaveSimulationsOnlyWhereAllSeedsRun() {
+        assertThat(SOURCES.keySet())
+                .filteredOn(file -> SOURCES.get(file).contains("@Tag(\"simulation\")"))
+                .map(file -> Words.ROOT.relativize(file).toString().replaceFirst("/src/.*", ""))
+                .isNotEmpty()
+                .isSubsetOf("core", "partition", "controller", "coordinator", "raft", "broker", "tests/simulation");
     }
 
     @Test

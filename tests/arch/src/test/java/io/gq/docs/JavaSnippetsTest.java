@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The manual's Java snippets compile against the SDK. */
+@Tag("slow")
 class JavaSnippetsTest {
 
     private static final Pattern SNIPPET = Pattern.compile("(?ms)^```java$(.*?)^```");

@@ -18,7 +18,7 @@ final class SimulationTest {
 
     private static final int SEEDS = 10;
 
-    /** It has fast clients, which keeps the short run of every build short. */
+    /** It has fast clients, which keeps a run of one seed short. */
     private static final int FIRST = 3;
 
     @TempDir
@@ -28,6 +28,7 @@ final class SimulationTest {
     @Test
     @Tag("simulation")
     @Timeout(value = 30, unit = TimeUnit.MINUTES) // it yields the processors to the tests beside it
+    @Tag("slow")
     void shouldPassTheFixedSeedsAndRepeatTheLastInAnotherJvmWithATrace() throws Exception {
         int seeds = Seeds.scaled(SEEDS);
         int lastSeed = FIRST + seeds - 1;

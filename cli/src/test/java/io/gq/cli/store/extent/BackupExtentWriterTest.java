@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ class BackupExtentWriterTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4})
+    @Tag("slow")
     void shouldHoldTheSameDataAsAPlainListThroughAppendsAndCutsAtBothEnds(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         List<BackupExtent> plain = new ArrayList<>();
