@@ -17,7 +17,8 @@ if [ ! -w "$GQ_DATA" ] && { [ -e "$GQ_DATA" ] || [ ! -w "$GQ_ROOT" ]; }; then GQ
 # The scripts work with clusters on this machine, so a saved profile must not send their commands elsewhere.
 export GQ_PROFILE='' GQ_PROFILES_FILE=/dev/null
 GQ_LINES=40
-ARCHIVING_OFFSET=900
+# The port offset of the temporary broker that creates the class archive.
+ARCHIVING_OFFSET=${ARCHIVING_OFFSET:-900}
 
 say() { printf '%s\n' "$*" >&2; }
 

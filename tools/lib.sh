@@ -1,11 +1,38 @@
 # shellcheck shell=bash
-# What checks, benchmarks and tools need beyond scripts/lib.sh: third-party programs and builds of released versions. To be sourced.
+# What checks, benchmarks and tools need beyond scripts/lib.sh: free ports, third-party programs and builds of released versions. To be sourced.
 . "$(dirname "${BASH_SOURCE[0]}")/../scripts/lib.sh"
 
 # The last release: what a running cluster is upgraded from.
 # shellcheck disable=SC2034  # used by tests/upgrade/check.sh
 GQ_RELEASED=3e45dd69c34010b4439225c65bd16162c6811d43
 TOOL_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/gq
+
+# Prints the TCP ports on which a process listens. Only Linux reports them.
+listening_ports() {
+  local port
+  { cat /proc/net/tcp{,6} 2> /dev/null || true; } | awk '$4 == "0A" { sub(/.*:/, "", $2); print $2 }' | while read -r port; do echo $((16#$port)); done
+}
+
+# Sets OFFSET, and reserves the ports from 8000 to 9499 and from 19000 to 19499, each plus OFFSET. The lock on descriptor 9 lasts until this
+# script and its children have exited, and does not depend on the user or the clone. All of these ports are above those of
+# io.gq.testing.Ports and below those of outgoing connections, and none is a default of the users' scripts.
+claim_offset() {
+  local lock
+  for OFFSET in 2700 4200 5700 7200 8700; do
+    lock=/tmp/gq-port-offset-$OFFSET
+    mkdir -m 755 "$lock" 2> /dev/null || true
+    exec 9< "$lock"
+    if command -v flock > /dev/null && ! flock --nonblock 9; then continue; fi # macOS has no flock
+    if listening_ports | awk -v offset="$OFFSET" '
+      { port = $1 - offset }
+      (port >= 8000 && port < 9500) || (port >= 19000 && port < 19500) { taken = 1 }
+      END { exit taken }'; then
+      export ARCHIVING_OFFSET=$((OFFSET + 300))
+      return
+    fi
+  done
+  fail "other checks or servers use all five ranges of ports between 10700 and 28199; wait for a check to finish, or stop a server"
+}
 
 # cached <name> <specification file> <installer> [argument ...]: prints the folder of an installation. If it is missing, or the file or
 # the arguments have changed, first calls the installer with the folder, the file and the arguments.
@@ -53,13 +80,13 @@ install_node_modules() {
     (cd "$GQ_ROOT" && npm ci --ignore-scripts --no-audit --no-fund && cp package-lock.json node_modules/.installed)
 }
 
-# build_of <commit> <folder>: prints where the project as of that commit lies, built; a folder a commit, and what is there is used.
-# Fetches the commit where the clone is shallow.
+# build_of <commit> <folder>: prints a subfolder with the broker and the tools of that commit, and builds them if they are missing.
+# Fetches the commit if the clone lacks it.
 build_of() {
   local commit project
   commit=$(git -C "$GQ_ROOT" rev-parse -q --verify "$1^{commit}") || {
     git -C "$GQ_ROOT" fetch -q --depth 1 origin "$1" ||
-      fail "commit $1 is not in this clone and could not be fetched from origin"
+      fail "commit $1 is not in this clone and could not be fetched from origin; use a clone with the full history"
     commit=$(git -C "$GQ_ROOT" rev-parse FETCH_HEAD)
   }
   project=$(absolute "$2")/$commit
@@ -67,8 +94,10 @@ build_of() {
     say "building $commit ..."
     rm -rf "$project"
     mkdir -p "$project"
-    git -C "$GQ_ROOT" archive "$commit" | tar -x -C "$project"
-    (cd "$project" && mvn -q -B -DskipTests -Dquick -pl broker,cli,bench/load -am package >&2) || fail "the build of $commit failed"
+    # With maven.test.skip, the modules would not find each other's test jars. Without sources, those are built empty.
+    git -C "$GQ_ROOT" archive "$commit" | tar -x -C "$project" --exclude '*/src/test' || fail "commit $commit could not be unpacked"
+    (cd "$project" && mvn -q -B -DskipTests -Dquick -Djacoco.skip -Denforcer.skip -pl broker,cli,bench/load -am package >&2) ||
+      fail "the build of $commit failed"
     touch "$project/built"
   fi
   echo "$project"

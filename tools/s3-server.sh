@@ -6,7 +6,7 @@ start_s3() {
   local minio deadline=$((SECONDS + 60))
   require curl
   minio=$(cached minio "$GQ_ROOT/tools/s3-packages.txt" from_conda)/bin/minio
-  port_free "$2" || fail "port $2 is in use by another process; choose other ports with --port-offset"
+  port_free "$2" || fail "port $2 is in use by another process"
   unset AWS_SESSION_TOKEN AWS_PROFILE AWS_ENDPOINT_URL_S3
   export AWS_ENDPOINT_URL=http://127.0.0.1:$2 AWS_REGION=us-east-1 AWS_ACCESS_KEY_ID=backup-check AWS_SECRET_ACCESS_KEY=backup-check-secret
   export no_proxy=127.0.0.1 NO_PROXY=127.0.0.1

@@ -5,7 +5,7 @@ set -euo pipefail
 
 usage() {
   cat <<U
-usage: tests/backup/check-memory.sh [--objects N] [--heap SIZE] [--port-offset P]
+usage: tests/backup/check-memory.sh [--objects N] [--heap SIZE]
 
 Starts a broker, backs up a topic, and rewrites the backup with one small record in each object. A full object has 8 MB, so
 125,000 objects stand for 1 TB. Then adds a restore point, verifies, restores and prunes, compares the restored records with the
@@ -13,28 +13,26 @@ originals, and prints each command's time and the most heap that it had in use a
 
   --objects N       The number of objects (default: 125000). Each needs a file in TMPDIR.
   --heap SIZE       The commands' heap limit (default: 48m).
-  --port-offset P   Add P to every port (default: 3700).
 
 Needs jq, and the test classes that mvn -DskipTests package builds.
 Exit codes: 0 all commands succeeded; 1 one failed; 2 usage error.
 U
 }
 
-objects=125000 heap=48m OFFSET=3700
+objects=125000 heap=48m
 while [ $# -gt 0 ]; do
   case $1 in
-    --objects | --heap | --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
+    --objects | --heap) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
   esac
   case $1 in
     --objects) objects=$2; shift 2 ;;
     --heap) heap=$2; shift 2 ;;
-    --port-offset) OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
   esac
 done
 whole_number --objects "$objects" 1000 100000000
-whole_number --port-offset "$OFFSET" 0 46000
+claim_offset
 require jq
 built=$GQ_ROOT/cli/target
 [ -d "$built/test-classes" ] || fail "the test classes are missing; build them with mvn -q -DskipTests package"

@@ -7,30 +7,28 @@ set -euo pipefail
 
 usage() {
   cat <<U
-usage: tests/backup/check.sh [--short] [--port-offset P]
+usage: tests/backup/check.sh [--short]
 
 Starts MinIO and three brokers. Kills gq-admin backup halfway, and a broker during the next attempt. Then does the same to
 gq-admin restore on a new cluster, and compares every record, a group's offsets and a queue's state with the original.
 Both commands get a heap that is smaller than the data. Finally, checks pruning and the rejection of a corrupt object.
 
   --short           Use less data, and skip the restore into one broker and the Java tests of the S3 store.
-  --port-offset P   Add P to every port (default: 3700).
 
 Needs curl, jq and micromamba, which installs MinIO from conda-forge into $TOOL_CACHE on first use.
 Exit codes: 0 all checks passed; 1 a check failed or could not run; 2 usage error.
 U
 }
 
-short=false OFFSET=3700 megabytes=400 heap=200m parallel=4
+short=false megabytes=400 heap=200m parallel=4
 while [ $# -gt 0 ]; do
   case $1 in
     --short) short=true megabytes=100 heap=80m parallel=1; shift ;;
-    --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
   esac
 done
-whole_number --port-offset "$OFFSET" 0 46000
+claim_offset
 require jq
 
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/gq-backup.XXXXXX")

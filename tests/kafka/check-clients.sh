@@ -9,33 +9,31 @@ SHORT=kcat,confluent-kafka,kafka-python,aiokafka,kafkajs,examples
 
 usage() {
   cat <<U
-usage: tests/kafka/check-clients.sh [--short | --only NAME,...] [--port-offset P]
+usage: tests/kafka/check-clients.sh [--short | --only NAME,...]
 
 Runs Kafka clients, Kafka's command-line tools, Kafka Streams, Kafka Connect, Flink and MirrorMaker 2 against a temporary cluster of
 three brokers, and prints a table of the results.
 
   --only NAME,...   Run only some of: ${ALL//,/, }.
   --short           Leave out the Java programs, which are slow to start; mvn verify tests the current Java client.
-  --port-offset P   Add P to every port (default: 3000).
 
 Needs kcat, micromamba, npm and Maven on the PATH. Everything else is installed into $TOOL_CACHE and node_modules on first use.
 Exit codes: 0 all checks passed; 1 a check failed or could not run; 2 usage error.
 U
 }
 
-only=$ALL OFFSET=3000
+only=$ALL
 while [ $# -gt 0 ]; do
-  case $1 in --only | --port-offset) [ -n "${2:-}" ] || usage_error "$1 needs a value" ;; esac
+  case $1 in --only) [ -n "${2:-}" ] || usage_error "$1 needs a value" ;; esac
   case $1 in --only | --short) [ "$only" = "$ALL" ] || usage_error "give only one --only or --short" ;; esac
   case $1 in
     --only) only=$2; shift 2 ;;
     --short) only=$SHORT; shift ;;
-    --port-offset) OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
   esac
 done
-whole_number --port-offset "$OFFSET" 0 46000
+claim_offset
 IFS=, read -r -a names <<< "$only"
 for name in "${names[@]}"; do
   [[ ,$ALL, == *,"$name",* ]] || usage_error "--only: $name (expected: one of ${ALL//,/, })"

@@ -6,7 +6,7 @@ set -euo pipefail
 
 usage() {
   cat <<U
-usage: tests/kafka/check-differential.sh [--seed N] [--only SCENARIO,...] [--port-offset P]
+usage: tests/kafka/check-differential.sh [--seed N] [--only SCENARIO,...]
 
 Starts one Kafka $(kafka_version) broker and one gq broker, sends both the same valid and invalid requests in every version that gq
 advertises, and compares the responses. The scenario follower_fetch has two more brokers of each, in two racks.
@@ -14,7 +14,6 @@ tests/kafka/differences.txt lists the accepted differences.
 
   --seed N              Selects the random records and operations, and how API versions are combined (default: 1).
   --only SCENARIO,...   Run only these scenarios, as named in the output, and skip the checks that need a full run.
-  --port-offset P       Add P to every port (default: 3000). Kafka uses 9192 and 9292, and the brokers in racks use P + 10.
 
 Needs micromamba and Maven on the PATH. Everything else is installed into $TOOL_CACHE on first use.
 Exit codes: 0 exactly the accepted differences occurred; 1 a difference is new, gone or undocumented, or an advertised API version
@@ -22,23 +21,19 @@ was not tested; 2 usage error.
 U
 }
 
-seed=1 only="" OFFSET=3000
+seed=1 only=""
 while [ $# -gt 0 ]; do
-  case $1 in --seed | --only | --port-offset) [ -n "${2:-}" ] || usage_error "$1 needs a value" ;; esac
+  case $1 in --seed | --only) [ -n "${2:-}" ] || usage_error "$1 needs a value" ;; esac
   case $1 in
     --seed) seed=$2; shift 2 ;;
     --only) only=$2; shift 2 ;;
-    --port-offset) OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
   esac
 done
 whole_number --seed "$seed" 0 2147483647
-whole_number --port-offset "$OFFSET" 0 46000
+claim_offset
 RACKS_OFFSET=$((OFFSET + 10))
-for port in $((9192 + OFFSET)) $((9292 + OFFSET)) $((9192 + RACKS_OFFSET)) $((9193 + RACKS_OFFSET)) $((9292 + RACKS_OFFSET)); do
-  port_free "$port" || fail "port $port is in use by another process; choose other ports with --port-offset"
-done
 
 # start_kafka <port offset> <node> [property ...]: node 1 is also the controller. Adds the broker to kafka_pids, by its port.
 start_kafka() {

@@ -6,7 +6,7 @@ set -euo pipefail
 
 usage() {
   cat <<U
-usage: tests/kafka/check-migration.sh [--short | --rate | --only SCENARIO,...] [--megabytes N] [--port-offset P]
+usage: tests/kafka/check-migration.sh [--short | --rate | --only SCENARIO,...] [--megabytes N]
 
 Starts Kafka $(kafka_version) with TLS and SASL and a gq cluster, and tests gq-admin import-kafka and promote: compacted, transactional
 and tiered topics, consumer groups, kill -9 of the command and of brokers on both sides, diverging sources, and failover to a second gq cluster.
@@ -15,31 +15,26 @@ and tiered topics, consumer groups, kill -9 of the command and of brokers on bot
   --only SCENARIO,...   Run only these scenarios, as named in the output.
   --rate                Instead of testing, measure the import rate as a ratio to gq bench produce.
   --megabytes N         How much data --rate imports (default: 2000).
-  --port-offset P       Add P to every port (default: 3000). Kafka uses 9192, 9193 and 9292, the second gq cluster P + 40.
 
 Needs micromamba, Maven and OpenSSL on the PATH. Everything else is installed into $TOOL_CACHE on first use.
 Exit codes: 0 all scenarios passed; 1 one failed; 2 usage error.
 U
 }
 
-selection=all nodes=3 megabytes=2000 OFFSET=3000
+selection=all nodes=3 megabytes=2000
 while [ $# -gt 0 ]; do
-  case $1 in --only | --megabytes | --port-offset) [ -n "${2:-}" ] || usage_error "$1 needs a value" ;; esac
+  case $1 in --only | --megabytes) [ -n "${2:-}" ] || usage_error "$1 needs a value" ;; esac
   case $1 in
     --short) selection=short nodes=1; shift ;;
     --rate) selection=rate; shift ;;
     --only) selection=$2; shift 2 ;;
     --megabytes) megabytes=$2; shift 2 ;;
-    --port-offset) OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
   esac
 done
 whole_number --megabytes "$megabytes" 1 100000
-whole_number --port-offset "$OFFSET" 0 46000
-for port in 9192 9193 9292; do
-  port_free $((port + OFFSET)) || fail "port $((port + OFFSET)) is in use by another process; choose other ports with --port-offset"
-done
+claim_offset
 
 prepare
 if [[ ,$selection, == *,all,* || ,$selection, == *,tiered,* ]]; then

@@ -9,7 +9,7 @@ FAULTS=isolated,cut-from-leader,not-replicating,leader-isolated,killed,stopped,r
 
 usage() {
   cat <<U
-usage: tests/kafka/check-zones.sh [--short] [--clients NAME,...] [--faults NAME,...] [--port-offset P]
+usage: tests/kafka/check-zones.sh [--short] [--clients NAME,...] [--faults NAME,...]
 
 Starts four brokers in three racks, and consumers that read from the follower in their rack. While that follower fails, they must move
 to the leader and back without waiting for their metadata to expire, and read every record once. They must also leave a leader
@@ -18,7 +18,6 @@ that is isolated. kafkajs runs without faults.
   --clients NAME,...  Some of: ${CLIENTS//,/, }.
   --faults NAME,...   Any sequence of: ${FAULTS//,/, }.
   --short             Only java and librdkafka, and without cut-from-leader and stopped.
-  --port-offset P     Add P to every port (default: 3000).
 
 Needs Linux, for more loopback addresses, and micromamba, npm and Maven on the PATH. Everything else is installed into $TOOL_CACHE
 and node_modules on first use.
@@ -35,28 +34,21 @@ some_of() {
   done
 }
 
-clients=$CLIENTS faults=$FAULTS OFFSET=3000
+clients=$CLIENTS faults=$FAULTS
 while [ $# -gt 0 ]; do
-  case $1 in --clients | --faults | --port-offset) [ -n "${2:-}" ] || usage_error "$1 needs a value" ;; esac
+  case $1 in --clients | --faults) [ -n "${2:-}" ] || usage_error "$1 needs a value" ;; esac
   case $1 in
     --clients) clients=$2; shift 2 ;;
     --faults) faults=$2; shift 2 ;;
     --short) clients=java,librdkafka faults=isolated,not-replicating,leader-isolated,killed,rebuilt,drained; shift ;;
-    --port-offset) OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
   esac
 done
-whole_number --port-offset "$OFFSET" 0 46000
+claim_offset
 some_of --clients "$clients" "$CLIENTS"
 some_of --faults "$faults" "$FAULTS"
 [[ $faults != *drained,* ]] || usage_error "--faults: $faults (expected: drained only at the end)"
-for node in 1 2 3 4; do
-  for port in grpc kafka raft replicated controller http; do
-    port=$("${port}_port" "$node")
-    port_free "$port" || fail "port $port is in use by another process; choose other ports with --port-offset"
-  done
-done
 
 build_missing
 prepare

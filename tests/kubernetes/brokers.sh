@@ -10,9 +10,9 @@ install_real() {
   await "three brokers" settled 3
   HOSTS=$WORK/hosts.outside
   case $2 in
-    gateway) GRPC=grpc.gq.test:$((443 + OFFSET)) KAFKA=kafka.gq.test:$((443 + OFFSET)) ;;
+    gateway) GRPC=grpc.gq.test:$((8443 + OFFSET)) KAFKA=kafka.gq.test:$((8443 + OFFSET)) ;;
     loadBalancer) GRPC=bootstrap.gq.test:$((9094 + OFFSET)) KAFKA=bootstrap.gq.test:$((19094 + OFFSET)) ;;
-    nodePort) GRPC=$(echo 127.83.0.{1..6}:30100 | tr ' ' ,) KAFKA=${GRPC//30100/30200} ;;
+    nodePort) GRPC=$(echo 127.83.0.{1..6}":$NODE_PORT" | tr ' ' ,) KAFKA=${GRPC//$NODE_PORT/$((NODE_PORT + 100))} ;;
   esac
 }
 
@@ -270,7 +270,9 @@ check_loadBalancer() {
 
 # The cluster gains its zones and external listeners while it runs.
 check_nodePort() {
-  install_real real-nodeport nodePort -f "$VALUES/quick.yaml" --set external.mode=none,zones.enabled=false
+  local NODE_PORT=$((30000 + OFFSET / 5)) # Kubernetes' range of node ports is too small for the whole offset
+  install_real real-nodeport nodePort -f "$VALUES/quick.yaml" --set external.mode=none,zones.enabled=false \
+    --set "external.grpc.nodePortBase=$NODE_PORT,external.kafka.nodePortBase=$((NODE_PORT + 100))"
   quietly change --set external.mode=nodePort,zones.enabled=true
   await "the new listeners" settled 3
   forget_stops

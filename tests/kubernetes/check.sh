@@ -5,7 +5,7 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: tests/kubernetes/check.sh [--short] [--port-offset N] [PART...]
+usage: tests/kubernetes/check.sh [--short] [PART...]
 
 Installs, upgrades and scales gq against a real etcd, API server, controller manager and scheduler, with a kubeconfig of its own.
 No kubelet and no container runs: a stand-in starts the pods' commands as processes. Needs Linux, jq, curl, OpenSSL and Python 3.10.
@@ -26,21 +26,19 @@ Parts (default: all, or with --short the first three):
   health         The image's health check, with TLS.
 
   --short           Leave out the slower steps.
-  --port-offset N   Add this to the brokers' ports (default: 8300).
 U
 }
 
-SHORT=false OFFSET=8300 parts=()
+SHORT=false parts=()
 while [ $# -gt 0 ]; do
   case $1 in
     --short) SHORT=true; shift ;;
-    --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
     manifests | chart | gateway | loadBalancer | nodePort | operations | releasedChart | growth | overlay | upgrade | serviceAccount | health) parts+=("$1"); shift ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option or part" ;;
   esac
 done
-whole_number --port-offset "$OFFSET" 600 10000
+claim_offset
 if [ ${#parts[@]} -eq 0 ]; then
   parts=(manifests chart gateway)
   $SHORT || parts+=(loadBalancer nodePort operations releasedChart growth overlay upgrade serviceAccount health)
@@ -66,7 +64,7 @@ fi
 for tool in curl jq openssl python3; do require "$tool"; done
 gq_find_java
 build_missing
-ARCHIVING_OFFSET=$((OFFSET + 90)) archive_broker
+archive_broker
 PATH=$(kubernetes_tools)/bin:$PATH
 export no_proxy='*' NO_PROXY='*'
 

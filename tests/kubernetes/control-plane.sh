@@ -1,16 +1,6 @@
 # shellcheck shell=bash
 # A Kubernetes control plane on loopback, with six nodes in three zones; sourced by tests/kubernetes/check.sh.
 
-# Prints four free ports. They are below the ephemeral range, so that no outgoing connection takes one before it is bound.
-free_ports() {
-  local port=$((7000 + $$ % 100 * 4)) found=()
-  while [ ${#found[@]} -lt 4 ]; do
-    if port_free "$port"; then found+=("$port"); fi
-    port=$((port + 1))
-  done
-  echo "${found[@]}"
-}
-
 # background <name> <command>...: runs it as a job of this shell, with its output in $WORK/logs/<name>.log.
 background() { "${@:2}" > "$WORK/logs/$1.log" 2>&1 & }
 
@@ -22,9 +12,8 @@ stop_control_plane() {
 } 2> /dev/null
 
 start_control_plane() {
-  local keys=$WORK/control etcd peer
-  read -r etcd peer API_PORT LOG_PORT < <(free_ports)
-  etcd=http://127.0.0.1:$etcd peer=http://127.0.0.1:$peer
+  local keys=$WORK/control etcd=http://127.0.0.1:$((8600 + OFFSET)) peer=http://127.0.0.1:$((8601 + OFFSET))
+  API_PORT=$((8602 + OFFSET)) LOG_PORT=$((8603 + OFFSET))
   "$GQ_ROOT/scripts/make-certificates.sh" "$keys" apiserver,127.0.0.1,kubernetes.default.svc > /dev/null
   openssl genrsa -out "$keys/accounts.key" 2048 2> /dev/null
   openssl rand -hex 16 > "$keys/token"

@@ -17,7 +17,7 @@ def loopback(pod_address: str) -> str:
 
 
 def shift_ports(text: str) -> str:
-    return re.sub(r":(443|8[012]01|8081|1?909[24])\b", lambda port: f":{int(port[1]) + OFFSET}", text)
+    return re.sub(r":(8443|8[012]01|8081|1?909[24])\b", lambda port: f":{int(port[1]) + OFFSET}", text)
 
 
 class Network:
@@ -53,7 +53,7 @@ class Network:
                         fronts.append(((f"127.83.0.{endpoint['nodeName'].removeprefix('node')}", port["nodePort"]), ""))
                     for host in routed_hosts(routes, service, port["port"]):
                         self._outside[host] = GATEWAY
-                        fronts.append(((GATEWAY, 443 + OFFSET), host))
+                        fronts.append(((GATEWAY, 8443 + OFFSET), host))
                     for front in fronts:
                         table.setdefault(front, []).append(target)
         self._proxy.route(table)

@@ -6,28 +6,23 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: tests/manual/check-runbook.sh [--port-offset P]
+usage: tests/manual/check-runbook.sh
 
 Follows docs/operate/deployment.md to an enforced cluster with TLS. While a producer runs, it replaces a disk, adds a broker, removes one,
 renews the certificates and takes a backup. It then restores the backup into a new cluster, and looks for every acknowledged record.
 Commands and configuration come from the manual, with 127.0.0.11 to 127.0.0.14 as the hosts. It stops at the first step that fails.
-
-  --port-offset P   Add P to every port (default: 3700).
 
 Needs Linux, and curl, jq and openssl on the PATH.
 Exit codes: 0 all steps passed; 1 a step failed or could not run; 2 usage error.
 U
 }
 
-OFFSET=3700
-while [ $# -gt 0 ]; do
-  case $1 in
-    --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
-    -h | --help) usage; exit 0 ;;
-    *) usage_error "$1: unknown option" ;;
-  esac
-done
-whole_number --port-offset "$OFFSET" 0 46000
+case ${1:-} in
+  '') ;;
+  -h | --help) usage; exit 0 ;;
+  *) usage_error "$1: unknown option" ;;
+esac
+claim_offset
 for tool in curl jq openssl timeout; do
   command -v "$tool" > /dev/null || fail "$tool is not on the PATH; install it and try again"
 done

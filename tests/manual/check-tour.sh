@@ -36,21 +36,6 @@ whole_number --nodes "$NODES" 1 9
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/gq-test-cluster.XXXXXX")
 DIR="$WORK/cluster"
 
-# An offset at which none of the cluster's ports is taken.
-free_offset() {
-  local try node
-  for try in $(seq 1 50); do
-    OFFSET=$((10300 + (RANDOM % 300) * 10)) # keeps the Kafka ports below the ephemeral range
-    for node in $(seq 1 "$NODES"); do
-      for port in "$(grpc_port "$node")" "$(kafka_port "$node")" "$(raft_port "$node")" "$(replicated_port "$node")" "$(controller_port "$node")" "$(http_port "$node")"; do
-        port_free "$port" || continue 3
-      done
-    done
-    return
-  done
-  fail "found no free ports in $try attempts"
-}
-
 # shellcheck disable=SC2317  # called by the trap
 cleanup() {
   local status=$?
@@ -93,7 +78,7 @@ for file in "${files[@]}"; do
   [ -r "$file" ] || fail "$file: not readable (expected: a text file)"
 done
 
-free_offset
+claim_offset
 BOOTSTRAP=""
 for node in $(seq 1 "$NODES"); do
   BOOTSTRAP="$BOOTSTRAP${BOOTSTRAP:+,}127.0.0.1:$(grpc_port "$node")"

@@ -57,7 +57,7 @@ export GQ_JIT=${GQ_JIT:-quick} # these brokers exit before the optimizing compil
 for page in "${pages[@]}"; do
   offset=0 begin=$SECONDS
   # This page starts its own brokers on the default ports, so the one of run-tutorial.sh has to use others.
-  case $page in *secure-local-cluster.md) offset=4500 ;; esac
+  case $page in *secure-local-cluster.md) offset='' ;; esac
   "${isolated[@]}" tests/manual/run-tutorial.sh "$page" "$offset"
   say "  in $((SECONDS - begin)) s"
 done

@@ -14,6 +14,7 @@ Takes the page's code blocks in order. Needs a built gq, and whatever the tutori
   A text block                                lists lines that the previous sh block must have printed; ... matches any text.
 
 gq and gq-admin are on the PATH, GQ_HOME is this clone, and GQ_BOOTSTRAP and GQ_HTTP_URL name the broker.
+Without PORT_OFFSET, the broker uses free ports.
 U
 }
 
@@ -21,9 +22,9 @@ case ${1:-} in
   -h | --help) usage; exit 0 ;;
   '') usage_error "specify a page" ;;
 esac
-page=$(readlink -f "$1") offset=${2:-4400}
+page=$(readlink -f "$1") OFFSET=${2:-}
 [ -f "$page" ] || usage_error "$1: no such file"
-whole_number PORT_OFFSET "$offset" 0 45000
+if [ -n "$OFFSET" ]; then whole_number PORT_OFFSET "$OFFSET" 0 45000; else claim_offset; fi
 
 # Prints the page as a shell script.
 translate() {
@@ -66,7 +67,7 @@ printed() {
 work=$(mktemp -d)
 mkdir "$work/project" "$work/outputs"
 touch "$work/broker.log"
-"$GQ_ROOT/bin/gq" dev --ephemeral --port-offset "$offset" > "$work/broker.log" 2>&1 &
+"$GQ_ROOT/bin/gq" dev --ephemeral --port-offset "$OFFSET" > "$work/broker.log" 2>&1 &
 broker=$! steps=
 trap '[ -z "$steps" ] || kill -KILL -- "-$steps" 2> /dev/null || true; kill "$broker" 2> /dev/null || true; wait || true; rm -rf "$work"' EXIT
 until url=$(sed -n 's|^ *console *\(.*\)/console/$|\1|p' "$work/broker.log") && [ -n "$url" ]; do
@@ -80,7 +81,7 @@ done
 { declare -f printed; translate; } > "$work/steps.sh"
 cd "$work/project"
 set -m # gives the steps a process group, so that the workers which they leave running can be stopped
-PATH=$GQ_ROOT/bin:$PATH GQ_HOME=$GQ_ROOT GQ_HTTP_URL=$url GQ_BOOTSTRAP=127.0.0.1:$((9092 + offset)) OUTPUTS=$work/outputs \
+PATH=$GQ_ROOT/bin:$PATH GQ_HOME=$GQ_ROOT GQ_HTTP_URL=$url GQ_BOOTSTRAP=127.0.0.1:$((9092 + OFFSET)) OUTPUTS=$work/outputs \
   timeout --foreground 600 bash -e -o pipefail "$work/steps.sh" < /dev/null &
 steps=$!
 set +m

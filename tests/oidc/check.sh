@@ -9,30 +9,28 @@ set -euo pipefail
 
 usage() {
   cat <<U
-usage: tests/oidc/check.sh [--short] [--port-offset P]
+usage: tests/oidc/check.sh [--short]
 
 Runs Kafka clients, the Java SDK and job workers on an enforced TLS cluster of three brokers, across ten expiries of 30-second tokens
 from oidc-provider and a rotation of its key. Counts duplicates, missing records, rebalances and repeated attempts. Then stops the
 provider, restarts every broker, and logs in with a token that is still valid.
 
   --short           Use three expiries of 10-second tokens.
-  --port-offset P   Add P to every port (default: 3700).
 
 Needs curl, jq, openssl, micromamba, npm and Maven on the PATH. The clients are installed into $TOOL_CACHE and node_modules on first use.
 Exit codes: 0 all checks passed; 1 a check failed or could not run; 2 usage error.
 U
 }
 
-lifetime=30 expiries=10 OFFSET=3700
+lifetime=30 expiries=10
 while [ $# -gt 0 ]; do
   case $1 in
     --short) lifetime=10 expiries=3; shift ;;
-    --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
   esac
 done
-whole_number --port-offset "$OFFSET" 0 46000
+claim_offset
 for tool in curl jq openssl; do require "$tool"; done
 unset GQ_USER GQ_PASSWORD_FILE GQ_TOKEN GQ_TOKEN_FILE GQ_TLS_CERT GQ_TLS_KEY
 export no_proxy=127.0.0.1 HOLD_MS=$((lifetime * 1200))

@@ -4,7 +4,6 @@
 # start_provider <lifetime of its tokens in seconds> <client>...
 start_provider() {
   local port=$((8500 + OFFSET))
-  port_free "$port" || fail "port $port of the provider is in use by another process; choose other ports with --port-offset"
   ISSUER=http://127.0.0.1:$port
   CLIENT_SECRET=$(openssl rand -hex 16)
   export TOKEN_URL=$ISSUER/token CLIENT_SECRET

@@ -7,29 +7,27 @@ set -euo pipefail
 
 usage() {
   cat <<U
-usage: tests/security/check.sh [--short] [--port-offset P]
+usage: tests/security/check.sh [--short]
 
 Starts an open cluster and then one with TLS, switches that one to enforced mode, and runs ten checks with gq, gq-admin, kcat,
 Kafka's command-line tools, curl and OpenSSL. It stops at the first check that fails.
 
   --short           Use one broker instead of three, and gq-admin instead of Kafka's tools.
-  --port-offset P   Add P to every port (default: 3500).
 
 Needs kcat, curl, jq and openssl on the PATH. Without --short, Maven installs Kafka's tools into $TOOL_CACHE on first use.
 Exit codes: 0 all checks passed; 1 a check failed or could not run; 2 usage error.
 U
 }
 
-short=false NODES=3 OFFSET=3500
+short=false NODES=3
 while [ $# -gt 0 ]; do
   case $1 in
     --short) short=true NODES=1; shift ;;
-    --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
   esac
 done
-whole_number --port-offset "$OFFSET" 0 46000
+claim_offset
 for tool in kcat curl jq openssl; do require "$tool"; done
 gq_find_java || exit 1
 $short || KAFKA_JARS=$(kafka_jars)

@@ -6,11 +6,10 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: tests/upgrade/check.sh [--from REF] [--builds DIR] [--port-offset P] [--short] [--kill] [--keep]
+usage: tests/upgrade/check.sh [--from REF] [--builds DIR] [--short] [--kill] [--keep]
 
   --from REF        the released version: a commit, tag or branch; fetched from origin where the clone is shallow (default: the last release)
   --builds DIR      where released versions are built, a folder a commit; what is there is used (default ./target/released in the project)
-  --port-offset P   added to every port, as of start-cluster.sh (default 12500)
   --short           go back with one broker only, half way
   --kill            end each broker with SIGKILL, so that the other version recovers its logs
   --keep            leave the cluster's directory behind
@@ -19,15 +18,14 @@ Some minutes. On the way a broker of each version loses its disk and copies what
 U
 }
 
-FROM=$GQ_RELEASED BUILDS="$GQ_ROOT/target/released" OFFSET=12500 KEEP=false SHORT=false KILL=false NODES=3
+FROM=$GQ_RELEASED BUILDS="$GQ_ROOT/target/released" KEEP=false SHORT=false KILL=false NODES=3
 while [ $# -gt 0 ]; do
   case $1 in
-    --from | --builds | --port-offset) [ $# -ge 2 ] || usage_error "$1: no value" ;;
+    --from | --builds) [ $# -ge 2 ] || usage_error "$1: no value" ;;
   esac
   case $1 in
     --from) FROM=$2; shift 2 ;;
     --builds) BUILDS=$2; shift 2 ;;
-    --port-offset) OFFSET=$2; shift 2 ;;
     --short) SHORT=true; shift ;;
     --kill) KILL=true; shift ;;
     --keep) KEEP=true; shift ;;
@@ -35,7 +33,7 @@ while [ $# -gt 0 ]; do
     *) usage_error "$1: unknown option" ;;
   esac
 done
-whole_number --port-offset "$OFFSET" 0 56000
+claim_offset
 
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/gq-upgrade-test.XXXXXX")
 DIR="$WORK/cluster"

@@ -4,7 +4,7 @@ external:
   mode: gateway
   grpc: {host: "grpc-{node_id}.gq.test", bootstrapHost: grpc.gq.test}
   kafka: {host: "kafka-{node_id}.gq.test", bootstrapHost: kafka.gq.test}
-  gateway: {parentRefs: [{name: edge}]}
+  gateway: {parentRefs: [{name: edge}], port: 8443}
 monitoring: {podMonitor: true, rules: true, dashboards: true, labels: {release: prometheus}}
 networkPolicy: {clients: [{namespaceSelector: {matchLabels: {team: shop}}}]}
 # A setting can refer to a file from an extra volume.

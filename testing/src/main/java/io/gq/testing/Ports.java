@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Free loopback ports, below the range from which the system draws those of outgoing connections. A port is returned only once, and to only one of
- * the processes that run at the same time, so it stays free while a broker restarts. Thread-safe.
+ * Free loopback ports, below those of outgoing connections and below those of a cluster with any port offset. A port is returned only once, and to
+ * only one of the processes that run at the same time, so it stays free while a broker restarts. Thread-safe.
  */
 public final class Ports {
 
-    private static final int FIRST = 12_000;
-    private static final int LAST = 32_000;
+    private static final int FIRST = 1_100;
+    private static final int LAST = 8_000;
 
     private static final int BLOCK = 100;
 
