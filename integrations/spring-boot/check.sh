@@ -5,23 +5,18 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: integrations/spring-boot/check.sh [--port-offset N]
+usage: integrations/spring-boot/check.sh
 
 Runs docs/tutorials/jobs-spring.md in a project outside this clone, against a temporary broker. gq's artifacts are installed in a
 temporary Maven repository, which shares all other libraries with yours.
-
-  --port-offset N   Added to the broker's ports (default: 7000).
 U
 }
 
-offset=7000
-while [ $# -gt 0 ]; do
-  case $1 in
-    --port-offset) offset=${2:-}; whole_number --port-offset "$offset" 0 45000; shift 2 ;;
-    -h | --help) usage; exit 0 ;;
-    *) usage_error "$1: unknown option" ;;
-  esac
-done
+case ${1:-} in
+  '') ;;
+  -h | --help) usage; exit 0 ;;
+  *) usage_error "$1: unknown option" ;;
+esac
 command -v mvn > /dev/null || fail "mvn is not on the PATH; install Maven"
 build_missing
 
@@ -50,4 +45,4 @@ link_all_but gq "$own/io" "$work/repository/io"
 export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.repo.local=$work/repository -Dmaven.compiler.useIncrementalCompilation=false"
 [ "$(local_repository)" = "$work/repository" ] || fail "Maven ignores the repository in MAVEN_OPTS; check ~/.mavenrc and MAVEN_ARGS"
 
-"$GQ_ROOT/tests/manual/run-tutorial.sh" "$GQ_ROOT/docs/tutorials/jobs-spring.md" "$offset"
+"$GQ_ROOT/tests/manual/run-tutorial.sh" "$GQ_ROOT/docs/tutorials/jobs-spring.md"
