@@ -2,12 +2,13 @@
 # Real brokers with the chart's environment and settings, and clients that can reach them only through the external addresses.
 
 # install_real <namespace> <name of a values file> <option of helm>...: the certificate has the names that cert-manager would put into it.
+# It waits for $BROKERS brokers, or three.
 install_real() {
   local options=(-f "$VALUES/$2.yaml" "${@:3}")
   enter "$1" "$(render "${options[@]}" --namespace "$1" --set replicas=5 |
     yq 'select(.kind == "Certificate") | .spec | .dnsNames + (.ipAddresses // []) | join(",")')"
   quietly helm install gq "$CHART" "${options[@]}"
-  await "three brokers" settled 3
+  await "the brokers" settled "${BROKERS:-3}"
   HOSTS=$WORK/hosts.outside
   case $2 in
     gateway) GRPC=grpc.gq.test:$((8443 + OFFSET)) KAFKA=kafka.gq.test:$((8443 + OFFSET)) ;;
@@ -83,11 +84,9 @@ check_scaling() {
   await "replicas on the new broker" holds_replicas 4
   rejected "gq-admin drain 4 --yes" helm rollback gq "$three"
   quietly helm rollback gq "$(helm history gq -o json | jq '.[] | select(.status == "deployed") | .revision')"
-  if ! $SHORT; then
-    rejected "gq-admin drain 4 --yes" change --set replicas=3
-    rejected "gq-4 is not drained (state: active)" helm rollback gq "$three" --no-hooks
-    rejected "gq-4 is not drained (state: active)" kubectl scale statefulset gq --replicas=3
-  fi
+  rejected "gq-admin drain 4 --yes" change --set replicas=3
+  rejected "gq-4 is not drained (state: active)" helm rollback gq "$three" --no-hooks
+  rejected "gq-4 is not drained (state: active)" kubectl scale statefulset gq --replicas=3
   prints "" stops
   quietly in_pod gq-admin drain 4 --yes
   quietly change --set replicas=3
@@ -235,6 +234,16 @@ check_serviceAccount() {
   rejected UNAUTHENTICATED as_account "$issuer" produce orders <<< order
   quietly helm uninstall gq
   passed "a service account logs in with a token for gq, but not with its token for the API server"
+}
+
+check_single() {
+  BROKERS=1 install_real real-record gateway -f "$VALUES/quick.yaml" --set replicas=1
+  await "the first login" client gq-admin create-topic orders
+  quietly client gq produce orders <<< order
+  prints order client gq consume orders --from-beginning --exit-at-end
+  await "the guard's label" prints active field pod/gq-1 '.metadata.labels.gq/state'
+  quietly helm uninstall gq
+  passed "a broker with TLS serves a record through a gateway, and the guard reaches it"
 }
 
 check_gateway() {

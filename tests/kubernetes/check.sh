@@ -5,13 +5,15 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: tests/kubernetes/check.sh [--short] [PART...]
+usage: tests/kubernetes/check.sh [--short | --prepare | PART...]
 
 Installs, upgrades and scales gq against a real etcd, API server, controller manager and scheduler, with a kubeconfig of its own.
 No kubelet and no container runs: a stand-in starts the pods' commands as processes. Needs Linux, jq, curl, OpenSSL and Python 3.10.
 The first run installs the other tools with micromamba.
 
-Parts (default: all, or with --short the first three):
+Parts (default: all):
+  rendering      Lint, the chart's values, current manifests, and the API server's validation of every mode.
+  single         One real broker with TLS serves a record through a gateway.
   manifests      The faults of the 0.3.0 manifests, and the upgrade to today's.
   chart          Every mode of the chart, with simulated brokers.
   gateway        Real brokers behind a gateway: restart, scaling and rollback under load.
@@ -25,24 +27,28 @@ Parts (default: all, or with --short the first three):
   serviceAccount A service account logs in to a real broker with a token from the API server.
   health         The image's health check, with TLS.
 
-  --short           Leave out the slower steps.
+  --short     Run only the first two parts, which restart, scale and upgrade nothing.
+  --prepare   Only install the tools.
 U
 }
 
-SHORT=false parts=()
+PARTS=(rendering single manifests chart gateway loadBalancer nodePort operations releasedChart growth overlay upgrade serviceAccount health)
+SHORT=false PREPARE=false parts=()
 while [ $# -gt 0 ]; do
   case $1 in
     --short) SHORT=true; shift ;;
-    manifests | chart | gateway | loadBalancer | nodePort | operations | releasedChart | growth | overlay | upgrade | serviceAccount | health) parts+=("$1"); shift ;;
+    --prepare) PREPARE=true; shift ;;
     -h | --help) usage; exit 0 ;;
-    *) usage_error "$1: unknown option or part" ;;
+    *) [[ " ${PARTS[*]} " == *" $1 "* ]] || usage_error "$1: unknown option or part"; parts+=("$1"); shift ;;
   esac
 done
-claim_offset
-if [ ${#parts[@]} -eq 0 ]; then
-  parts=(manifests chart gateway)
-  $SHORT || parts+=(loadBalancer nodePort operations releasedChart growth overlay upgrade serviceAccount health)
+if $SHORT; then
+  [ ${#parts[@]} -eq 0 ] || usage_error "give either --short or parts"
+  parts=("${PARTS[@]:0:2}")
 fi
+[ ${#parts[@]} -gt 0 ] || parts=("${PARTS[@]}")
+tools=$(kubernetes_tools)
+if $PREPARE; then exit 0; fi
 
 # shellcheck source=../../bin/java-home.sh
 . "$GQ_ROOT/bin/java-home.sh"
@@ -50,6 +56,8 @@ fi
 . "$GQ_ROOT/tests/kubernetes/helpers.sh"
 # shellcheck source=control-plane.sh
 . "$GQ_ROOT/tests/kubernetes/control-plane.sh"
+# shellcheck source=rendering.sh
+. "$GQ_ROOT/tests/kubernetes/rendering.sh"
 # shellcheck source=manifests.sh
 . "$GQ_ROOT/tests/kubernetes/manifests.sh"
 # shellcheck source=chart.sh
@@ -64,8 +72,9 @@ fi
 for tool in curl jq openssl python3; do require "$tool"; done
 gq_find_java
 build_missing
-archive_broker
-PATH=$(kubernetes_tools)/bin:$PATH
+claim_offset
+$SHORT || archive_broker # it does not pay off for one broker
+PATH=$tools/bin:$PATH
 export no_proxy='*' NO_PROXY='*'
 
 WORK=$(mktemp -d)
@@ -73,10 +82,19 @@ mkdir "$WORK/unready" "$WORK/crash" "$WORK/pods"
 logs=$(mktemp -d "$(absolute "$GQ_ROOT/target/kubernetes-check")/run.XXXX")
 say "The logs are in $logs."
 ln -s "$logs" "$WORK/logs"
-trap 'touch "$WORK/stop"; stop_control_plane; rm -rf "$WORK"' EXIT
+# shellcheck disable=SC2317  # called by the trap
+clean_up() {
+  local status=$?
+  touch "$WORK/stop"
+  stop_control_plane
+  rm -rf "$WORK"
+  [ "$status" -eq 0 ] || say "FAILED; the logs are in $logs"
+}
+trap clean_up EXIT
 trap 'exit 1' INT TERM HUP
 forget_stops
 start_control_plane
 
 for part in "${parts[@]}"; do "check_$part"; done
+if $SHORT; then say "The short form omits these parts: ${PARTS[*]:2}."; fi
 say "All checks passed in $SECONDS s."

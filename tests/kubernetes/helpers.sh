@@ -4,6 +4,8 @@
 CHART=$GQ_ROOT/deploy/helm/gq
 # shellcheck disable=SC2034  # used by the parts
 VALUES=$GQ_ROOT/tests/kubernetes/values
+# shellcheck disable=SC2034  # used by the parts
+MODES=(default insecure loadBalancer nodePort gateway)
 # The value "name" of the installation.
 NAME=gq
 

@@ -131,11 +131,9 @@ check_server_side() {
 }
 
 check_manifests() {
-  local folder folders=(kubernetes-secure)
-  $SHORT || folders+=(kubernetes)
-  "$GQ_ROOT/tools/generate-manifests.sh" --check
+  local folder
   prepare_manifests
-  for folder in "${folders[@]}"; do
+  for folder in kubernetes-secure kubernetes; do
     enter "$folder"
     quietly kubectl apply -k "$WORK/old/$folder"
     await "three brokers" settled 3
@@ -143,11 +141,9 @@ check_manifests() {
     upgrade_manifests "$folder"
     check_scale_policy "$folder"
     check_rollout
-    if ! $SHORT; then
-      check_image_rollback "$folder"
-      check_adoption "$folder"
-    fi
+    check_image_rollback "$folder"
+    check_adoption "$folder"
     quietly kubectl delete -k "$WORK/new/$folder" --wait=false
   done
-  $SHORT || check_server_side
+  check_server_side
 }
