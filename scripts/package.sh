@@ -13,7 +13,8 @@ Maven runs only if a source file has changed.
   --check   Test the archives, the Debian package, the links in their documentation, the container image and the example projects.
             Needs Linux; the image also needs root, Buildah and runc. The packages run in private namespaces, so nothing is
             installed on this machine.
-  --short   Skip the example projects.
+  --short   Skip the example projects, the Debian package's class archive, the image's training run and other build contexts, and load
+            on the containers. A broker from the archive, the Debian package and the image still serves a record.
   --keep    Keep the files that the checks unpacked.
 
 Exit codes: 0 success; 1 failure; 2 usage error; 3 some checks cannot run on this machine.
@@ -94,11 +95,11 @@ if [ "$(uname -s)" != Linux ]; then
 fi
 
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/gq-package.XXXXXX")
-export WORK
+export WORK SHORT
 # shellcheck disable=SC2317  # called by the trap
 cleanup() {
   local status=$?
-  if [ "$status" -ne 0 ] && [ "$status" -ne 3 ]; then say "FAILED; the unpacked files are in $WORK"; elif $KEEP; then say "files kept in $WORK"; else rm -rf "$WORK"; fi
+  if [ "$status" -ne 0 ] && [ "$status" -ne 3 ]; then say "FAILED; the logs and unpacked files are in $WORK"; elif $KEEP; then say "files kept in $WORK"; else rm -rf "$WORK"; fi
   exit "$status"
 }
 trap cleanup EXIT
@@ -164,9 +165,9 @@ traces() {
   if grep -q '^gq:' "$WORK/deb/root/etc/passwd"; then echo "user gq"; fi
 }
 
-# Installs the package on this machine, whose files only seem to change; starts the broker as its unit does; removes and purges it.
+# deb <package> <its source folder>: installs it in an overlay of this machine, starts the broker as its unit does, and removes and purges it.
 deb() {
-  local root="$WORK/deb/root" start status=0 left page
+  local root="$WORK/deb/root" start status=0 left page pages
   mkdir "$WORK/deb"
   mount -t tmpfs gq "$WORK/deb"
   mkdir "$WORK/deb/upper" "$WORK/deb/work" "$root"
@@ -183,19 +184,21 @@ deb() {
   ln -s ../doc/gq "$root/usr/share/gq/docs" # the link that an upgrade finds; see preinst
   chroot "$root" dpkg --install /tmp/gq.deb >> "$WORK/dpkg" 2>&1
   [ ! -L "$root/usr/share/gq/docs" ] || fail "/usr/share/gq/docs is a link (expected: the manual, beside the files that it links to)"
-  while read -r page; do
+  pages=$(grep -rhoE '/usr/share/[a-z/]+\.md' "$2") || fail "$2 refers to no page of the manual"
+  for page in $pages; do
     [ -f "$root$page" ] || fail "the package refers to $page, but does not install it"
-  done < <(grep -rhoE '/usr/share/[a-z/]+\.md' "$GQ_ROOT/dist/src/deb")
+  done
   start=$(sed -n 's/^ExecStart=//p' "$root/usr/lib/systemd/system/gq.service")
   # shellcheck disable=SC2086  # the words of a command
   chroot --userspec gq:gq "$root" env -i PATH=/usr/bin:/bin $start > "$WORK/gq.log" 2>&1 &
   ready_within 60 || { tail -n 40 "$WORK/gq.log" >&2; fail "$start: not ready within 60 s"; }
   [ "$(ps -o user:20= -p $!)" != root ] || fail "the broker runs as root (expected: gq)"
   export XDG_CACHE_HOME=/tmp/gq-cache
+  if $SHORT; then XDG_CACHE_HOME=/nonexistent/cache; fi # prevents a second class archive after the tour's
   chroot "$root" gq-admin create-topic logs --replicas 1 > /dev/null
   echo hello | chroot "$root" gq produce logs
   [ "$(chroot "$root" gq consume logs --from-beginning --exit-at-end)" = hello ] || fail "consume: the output differs from the produced records"
-  archived "$root$XDG_CACHE_HOME"
+  $SHORT || archived "$root$XDG_CACHE_HOME"
   kill -TERM $!
   wait $! || status=$?
   [ "$status" = 143 ] || { tail -n 40 "$WORK/gq.log" >&2; fail "the broker exited with $status after SIGTERM (expected: 143)"; }
@@ -237,7 +240,7 @@ if ! alone overlay; then
 fi
 if command -v dpkg > /dev/null; then
   step "installing, running, removing and purging the Debian package"
-  alone deb "$(echo "$target"/gq_*.deb)" || fail "the Debian package failed its check"
+  alone deb "$(echo "$target"/gq_*.deb)" "$GQ_ROOT/dist/src/deb" || fail "the Debian package failed its check"
 fi
 if ! $SHORT; then
   step "building examples/own-project against a temporary Maven repository"
@@ -260,5 +263,8 @@ if [ "$(id -u)" != 0 ] || ! command -v buildah > /dev/null || ! command -v runc 
 fi
 step "building and running the container image"
 mkdir "$WORK/container"
-alone "$GQ_ROOT/dist/check/container.sh" "$(tree)" "$WORK/container" || fail "the container image failed its check"
+alone "$GQ_ROOT/dist/check/container.sh" "$(tree)" "$WORK/container" "$SHORT" || fail "the container image failed its check"
+if $SHORT; then
+  say "The short form omits the example projects, the Debian package's class archive, the image's training run and other build contexts, and load on the containers."
+fi
 step "passed"

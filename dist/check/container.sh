@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# usage: container.sh UNPACKED_ARCHIVE EMPTY_DIRECTORY
+# usage: container.sh UNPACKED_ARCHIVE EMPTY_DIRECTORY SHORT
 # Builds docker/Dockerfile with Buildah and runs three brokers from the image, each with its own network, host name and memory limit.
-# scripts/package.sh calls this in private mount, network and process namespaces.
+# scripts/package.sh calls this in private mount, network and process namespaces. SHORT is true or false.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../../scripts/lib.sh"
-tree=$1 work=$2
+tree=$1 work=$2 short=$3
 BASE=localhost/gq-base IMAGE=localhost/gq
 
 # with_log <file> <message>: prints the end of the log and fails.
@@ -54,14 +54,19 @@ printf '[storage]\ndriver = "overlay"\ngraphroot = "%s/images"\nrunroot = "/run/
 mount --bind "$work/hosts" /etc/hosts # Buildah copies it into each container
 
 "$GQ_ROOT/dist/check/base-image.sh" "$BASE"
-mkdir "$work/unbuilt"
-cp -R "$GQ_ROOT/docker" "$work/unbuilt"
-if build "$work/unbuilt" || ! grep -q '^No package found' "$work/build.log"; then with_log "$work/build.log" "an unbuilt clone was not rejected"; fi
-# Only the first stage reads the context.
-build "$tree" --target package || with_log "$work/build.log" "the image does not build from the archive"
-build "$GQ_ROOT" --tag "$IMAGE" --build-arg TRAINING_SECONDS=1 || with_log "$work/build.log" "the image does not build from the clone"
-grep -q -E 'created /opt/gq/lib/gq-broker.aot|has no ahead-of-time cache' "$work/build.log" || with_log "$work/build.log" "the training run failed"
-say "the image builds from the archive and from the clone ($SECONDS s)"
+say "the base image is assembled ($SECONDS s)"
+training=1
+if $short; then training=0; fi
+build "$GQ_ROOT" --tag "$IMAGE" --build-arg "TRAINING_SECONDS=$training" || with_log "$work/build.log" "the image does not build from the clone"
+say "the image builds from the clone ($SECONDS s)"
+if ! $short; then
+  grep -q -E 'created /opt/gq/lib/gq-broker.aot|has no ahead-of-time cache' "$work/build.log" || with_log "$work/build.log" "the training run failed"
+  # Only the first stage reads the context.
+  build "$tree" --target package || with_log "$work/build.log" "the image does not build from the archive"
+  mkdir "$work/unbuilt"
+  cp -R "$GQ_ROOT/docker" "$work/unbuilt"
+  if build "$work/unbuilt" || ! grep -q '^No package found' "$work/build.log"; then with_log "$work/build.log" "an unbuilt clone was not rejected"; fi
+fi
 mapfile -t entrypoint < <(image_list Entrypoint)
 mapfile -t -s 1 healthcheck < <(image_list Healthcheck.Test) # the first item is "CMD"
 
@@ -83,7 +88,14 @@ for node in 1 2 3; do
     sleep 1
   done
 done
-say "three containers are healthy"
+say "three containers are healthy ($SECONDS s)"
+
+buildah from --quiet --pull-never --name client "$IMAGE" > /dev/null
+buildah run --network host --cap-drop all --env GQ_BOOTSTRAP=broker1:9092 client -- sh -ec \
+  'gq-admin create-topic logs --replicas 3 >&2; echo hello | gq produce logs; gq consume logs --from-beginning --exit-at-end' \
+  < /dev/null > "$work/consumed" 2> "$work/client.log" || with_log "$work/client.log" "the image's tools failed"
+[ "$(< "$work/consumed")" = hello ] || fail "consume: the output differs from the produced record"
+say "the containers serve a record ($SECONDS s)"
 
 # stop <node>: sends SIGTERM to the container's only process.
 stop() {
@@ -97,12 +109,16 @@ stop() {
   [ "$status" = 143 ] || with_log "$work/broker$1.log" "broker $1 exited with $status after SIGTERM (expected: 143)"
 }
 
-"$tree/bin/gq" bench produce --bootstrap broker1:9092,broker2:9092,broker3:9092 --rate 500 --warm-up 2s --time 15s > "$work/load.log" 2>&1 &
-load=$!
-sleep 8
-stop 2
-wait "$load" || with_log "$work/load.log" "the producer failed while broker 2 stopped"
-say "broker 2 stopped under load, and no request failed"
+if $short; then
+  stop 2
+else
+  "$tree/bin/gq" bench produce --bootstrap broker1:9092,broker2:9092,broker3:9092 --rate 500 --warm-up 2s --time 15s > "$work/load.log" 2>&1 &
+  load=$!
+  sleep 8
+  stop 2
+  wait "$load" || with_log "$work/load.log" "the producer failed while broker 2 stopped"
+  say "broker 2 stopped under load, and no request failed"
+fi
 stop 1
 stop 3
 expect_settings 'data_dir +/var/lib/gq' # the volume now holds data

@@ -19,14 +19,28 @@ links() { prose "$1" | sed 's/`[^`]*`//g' | { grep -o '\]([^):]*)' || true; } | 
 # As GitHub derives them from the headings.
 anchors() { prose "$1" | sed -n 's/^##* //p' | tr '[:upper:] ' '[:lower:]-' | tr -cd 'a-z0-9_\n-'; }
 
+declare -A headings
+# has_heading <file> <anchor>
+has_heading() {
+  [ -n "${headings[$1]:-}" ] || headings[$1]=$'\n'$(anchors "$1")$'\n'
+  [[ ${headings[$1]} == *$'\n'"$2"$'\n'* ]]
+}
+
 checked=0 broken=0
 while IFS= read -r -d '' page; do
-  while IFS= read -r link; do
-    path=${link%%#*} problem=
-    target=$(realpath -m "${page%/*}/${path:-${page##*/}}")
+  mapfile -t found < <(links "$page")
+  [ ${#found[@]} -gt 0 ] || continue
+  paths=()
+  for link in "${found[@]}"; do
+    path=${link%%#*}
+    paths+=("${page%/*}/${path:-${page##*/}}")
+  done
+  mapfile -t targets < <(realpath -m "${paths[@]}") # one process for each link would take most of the time
+  for i in "${!found[@]}"; do
+    link=${found[i]} target=${targets[i]} problem=
     if [[ $target/ != "$root"/* || ! -e $target ]]; then
       problem="no such file in the package"
-    elif [[ $link == *#* ]] && ! grep -qxF -e "${link#*#}" <(anchors "$target"); then
+    elif [[ $link == *#* ]] && ! has_heading "$target" "${link#*#}"; then
       problem="no such heading"
     fi
     checked=$((checked + 1))
@@ -34,7 +48,7 @@ while IFS= read -r -d '' page; do
       say "${page#./}: $link: $problem"
       broken=$((broken + 1))
     fi
-  done < <(links "$page")
+  done
 done < <(find . -name '*.md' -type f -print0)
 
 [ "$checked" -gt 0 ] || fail "$1 has no Markdown page with a link"
