@@ -100,5 +100,5 @@ build_of() {
       fail "the build of $commit failed"
     touch "$project/built"
   fi
-  echo "$project"
+  (cd "$project" && pwd -P) # the launchers resolve links, and would not find a class archive that was created under another path
 }

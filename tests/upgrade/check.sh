@@ -6,19 +6,21 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: tests/upgrade/check.sh [--from REF] [--builds DIR] [--short] [--kill] [--keep]
+usage: tests/upgrade/check.sh [--from REF] [--builds DIR] [--prepare] [--short] [--kill] [--keep]
 
-  --from REF        the released version: a commit, tag or branch; fetched from origin where the clone is shallow (default: the last release)
-  --builds DIR      where released versions are built, a folder a commit; what is there is used (default ./target/released in the project)
-  --short           go back with one broker only, half way
-  --kill            end each broker with SIGKILL, so that the other version recovers its logs
-  --keep            leave the cluster's directory behind
+Upgrades three brokers of a release under load, rolls them back, upgrades them again and finalizes. It then checks every record and job.
+A broker of each version also loses its disk, and copies its replicas from the other version.
 
-Some minutes. On the way a broker of each version loses its disk and copies what it held from brokers of the other one.
+  --from REF     The release: a commit, tag or branch. It is fetched from origin if the clone lacks it (default: the last release).
+  --builds DIR   Where releases are built and reused, in one folder per commit (default: target/released in the project).
+  --prepare      Only build the release, which starts no broker.
+  --short        Roll back only one broker, halfway through the upgrade. No broker of the release loses its disk.
+  --kill         Stop each broker with SIGKILL, so that the other version recovers its logs.
+  --keep         Keep the cluster's directory.
 U
 }
 
-FROM=$GQ_RELEASED BUILDS="$GQ_ROOT/target/released" KEEP=false SHORT=false KILL=false NODES=3
+FROM=$GQ_RELEASED BUILDS="$GQ_ROOT/target/released" PREPARE=false KEEP=false SHORT=false KILL=false NODES=3
 while [ $# -gt 0 ]; do
   case $1 in
     --from | --builds) [ $# -ge 2 ] || usage_error "$1: no value" ;;
@@ -26,6 +28,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --from) FROM=$2; shift 2 ;;
     --builds) BUILDS=$2; shift 2 ;;
+    --prepare) PREPARE=true; shift ;;
     --short) SHORT=true; shift ;;
     --kill) KILL=true; shift ;;
     --keep) KEEP=true; shift ;;
@@ -33,6 +36,9 @@ while [ $# -gt 0 ]; do
     *) usage_error "$1: unknown option" ;;
   esac
 done
+OLD=$(build_of "$FROM" "$BUILDS")
+if $PREPARE; then say "$FROM is built in $OLD"; exit 0; fi
+build_missing
 claim_offset
 
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/gq-upgrade-test.XXXXXX")
@@ -74,13 +80,20 @@ kill_node() {
   if pid=$(pid_of "$1"); then kill -KILL "$pid"; fi
 }
 
+# start_as <project> <timeout>: starts the brokers that are not running. -Xshare skips the release's class archive, which does not pay off.
+start_as() {
+  local options=${GQ_JAVA_OPTS:-}
+  [ "$1" != "$OLD" ] || options+=' -Xshare:auto'
+  GQ_JAVA_OPTS=$options "$1/scripts/start-cluster.sh" --nodes "$NODES" --port-offset "$OFFSET" --dir "$DIR" --timeout "$2"
+}
+
 # run_as <project> <node> [wiped]: stops the broker and starts it with that version, which also means to have its data on an empty disk.
 run_as() {
   local root=$1 node=$2
   if $KILL; then kill_node "$node"; fi
   stop_nodes 60 "$node"
   if [ "${3:-}" = wiped ]; then rm -rf "$DIR/broker$node"; fi
-  "$root/scripts/start-cluster.sh" --nodes "$NODES" --port-offset "$OFFSET" --dir "$DIR" --timeout 120 > "$WORK/start" 2>&1 ||
+  start_as "$root" 120 > "$WORK/start" 2>&1 ||
     { cat "$WORK/start" >&2; fail "broker$node: did not come back as ${root##*/}"; }
   # every partition is led, by its preferred leader: each version leads some
   until_ok "leaders balanced after broker$node" "$GQ_ROOT/bin/gq-admin" balance-leaders
@@ -162,13 +175,11 @@ refused() { # refused <what is said> <command ...>
   grep -q "$expected" "$WORK/last" || { cat "$WORK/last" >&2; fail "$*: refused otherwise (expected: $expected)"; }
 }
 
-build_missing
-OLD=$(build_of "$FROM" "$BUILDS")
 # small logs, so that who comes late needs a snapshot
 export GQ_RAFT_SNAPSHOT_ENTRIES=200 GQ_RAFT_LOG_ENTRIES_KEPT=100 GQ_RAFT_CONTROLLER_SNAPSHOT_ENTRIES=100
 
 step "starting $NODES brokers of $FROM"
-"$OLD/scripts/start-cluster.sh" --nodes "$NODES" --port-offset "$OFFSET" --dir "$DIR" --timeout 120 > /dev/null
+start_as "$OLD" 120 > /dev/null
 attach
 "$OLD/bin/gq-admin" create-topic synced --partitions 3 --replicas 3 > /dev/null
 "$OLD/bin/gq-admin" create-topic replicated --partitions 3 --replicas 3 --config durability=replicated > /dev/null
@@ -181,11 +192,13 @@ refused 'broker 1 runs .*supports feature levels up to' "$GQ_ROOT/bin/gq-admin" 
 run_jobs "$OLD" --max 100
 "$GQ_ROOT/bin/gq-admin" create-topic between --partitions 3 --replicas 3 > /dev/null
 run_as "$GQ_ROOT" 1
-if ! $SHORT; then
+if $SHORT; then
+  run_as "$OLD" 1
+else
   run_as "$GQ_ROOT" 3
   run_as "$OLD" 3
+  run_as "$OLD" 1 wiped
 fi
-run_as "$OLD" 1 wiped
 run_jobs "$GQ_ROOT" --max 100
 "$OLD/bin/gq-admin" delete-topic between > /dev/null
 if ! $SHORT; then
@@ -201,7 +214,7 @@ kill_node 3 # before it has checkpointed the migration
 "$GQ_ROOT/bin/gq-admin" finalize-upgrade > /dev/null
 
 stop_nodes 60 3
-refused 'a newer gq wrote it' "$OLD/scripts/start-cluster.sh" --nodes "$NODES" --port-offset "$OFFSET" --dir "$DIR" --timeout 60
+refused 'a newer gq wrote it' start_as "$OLD" 60
 run_as "$GQ_ROOT" 3
 
 touch "$WORK/enough"
@@ -210,4 +223,5 @@ for i in 0 1; do
 done
 for topic in "${TOPICS[@]}"; do judge "$topic"; done
 check_jobs
+if $SHORT; then say "The short form omits the rollback of the whole cluster, and the loss of a disk under $FROM."; fi
 step "passed: $FROM and this version side by side, there, back and finalized"
