@@ -2,17 +2,18 @@
 # Real brokers with the chart's environment and settings, and clients that can reach them only through the external addresses.
 
 # install_real <namespace> <name of a values file> <option of helm>...: the certificate has the names that cert-manager would put into it.
+# It waits for $BROKERS brokers, or three.
 install_real() {
   local options=(-f "$VALUES/$2.yaml" "${@:3}")
   enter "$1" "$(render "${options[@]}" --namespace "$1" --set replicas=5 |
     yq 'select(.kind == "Certificate") | .spec | .dnsNames + (.ipAddresses // []) | join(",")')"
   quietly helm install gq "$CHART" "${options[@]}"
-  await "three brokers" settled 3
+  await "the brokers" settled "${BROKERS:-3}"
   HOSTS=$WORK/hosts.outside
   case $2 in
-    gateway) GRPC=grpc.gq.test:$((443 + OFFSET)) KAFKA=kafka.gq.test:$((443 + OFFSET)) ;;
+    gateway) GRPC=grpc.gq.test:$((8443 + OFFSET)) KAFKA=kafka.gq.test:$((8443 + OFFSET)) ;;
     loadBalancer) GRPC=bootstrap.gq.test:$((9094 + OFFSET)) KAFKA=bootstrap.gq.test:$((19094 + OFFSET)) ;;
-    nodePort) GRPC=$(echo 127.83.0.{1..6}:30100 | tr ' ' ,) KAFKA=${GRPC//30100/30200} ;;
+    nodePort) GRPC=$(echo 127.83.0.{1..6}":$NODE_PORT" | tr ' ' ,) KAFKA=${GRPC//$NODE_PORT/$((NODE_PORT + 100))} ;;
   esac
 }
 
@@ -83,11 +84,9 @@ check_scaling() {
   await "replicas on the new broker" holds_replicas 4
   rejected "gq-admin drain 4 --yes" helm rollback gq "$three"
   quietly helm rollback gq "$(helm history gq -o json | jq '.[] | select(.status == "deployed") | .revision')"
-  if ! $SHORT; then
-    rejected "gq-admin drain 4 --yes" change --set replicas=3
-    rejected "gq-4 is not drained (state: active)" helm rollback gq "$three" --no-hooks
-    rejected "gq-4 is not drained (state: active)" kubectl scale statefulset gq --replicas=3
-  fi
+  rejected "gq-admin drain 4 --yes" change --set replicas=3
+  rejected "gq-4 is not drained (state: active)" helm rollback gq "$three" --no-hooks
+  rejected "gq-4 is not drained (state: active)" kubectl scale statefulset gq --replicas=3
   prints "" stops
   quietly in_pod gq-admin drain 4 --yes
   quietly change --set replicas=3
@@ -237,6 +236,16 @@ check_serviceAccount() {
   passed "a service account logs in with a token for gq, but not with its token for the API server"
 }
 
+check_single() {
+  BROKERS=1 install_real real-record gateway -f "$VALUES/quick.yaml" --set replicas=1
+  await "the first login" client gq-admin create-topic orders
+  quietly client gq produce orders <<< order
+  prints order client gq consume orders --from-beginning --exit-at-end
+  await "the guard's label" prints active field pod/gq-1 '.metadata.labels.gq/state'
+  quietly helm uninstall gq
+  passed "a broker with TLS serves a record through a gateway, and the guard reaches it"
+}
+
 check_gateway() {
   install_real real-gateway gateway -f "$VALUES/quick.yaml"
   start_load
@@ -270,7 +279,9 @@ check_loadBalancer() {
 
 # The cluster gains its zones and external listeners while it runs.
 check_nodePort() {
-  install_real real-nodeport nodePort -f "$VALUES/quick.yaml" --set external.mode=none,zones.enabled=false
+  local NODE_PORT=$((30000 + OFFSET / 5)) # Kubernetes' range of node ports is too small for the whole offset
+  install_real real-nodeport nodePort -f "$VALUES/quick.yaml" --set external.mode=none,zones.enabled=false \
+    --set "external.grpc.nodePortBase=$NODE_PORT,external.kafka.nodePortBase=$((NODE_PORT + 100))"
   quietly change --set external.mode=nodePort,zones.enabled=true
   await "the new listeners" settled 3
   forget_stops
