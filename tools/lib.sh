@@ -25,6 +25,9 @@ cached() {
 
 require() { command -v "$1" > /dev/null || fail "$1 is not on the PATH; install it and try again"; }
 
+# remove_unless_failed <exit code> <folder>: the last step of a check. failure-report.sh collects the logs of the folder that it names.
+remove_unless_failed() { if [ "$1" -eq 0 ]; then rm -rf "$2"; else say "FAILED; the logs are kept in $2"; fi; }
+
 from_conda() {
   require micromamba
   micromamba create --yes --override-channels --channel conda-forge --prefix "$1" --file "$2"
@@ -52,6 +55,13 @@ install_node_modules() {
   cmp -s "$GQ_ROOT/package-lock.json" "$GQ_ROOT/node_modules/.installed" ||
     (cd "$GQ_ROOT" && npm ci --ignore-scripts --no-audit --no-fund && cp package-lock.json node_modules/.installed)
 }
+
+# Makes node:test print its results, and write them to the file that the next option, --test-reporter-destination, names.
+# shellcheck disable=SC2034  # used by the checks of the console and the Node.js package
+NODE_REPORTERS=(--test-reporter=spec --test-reporter-destination=stdout --test-reporter=tap)
+
+# require_passed_test <file of results>...: node:test also succeeds if it skips every test.
+require_passed_test() { grep -qs '^# pass [1-9]' "$@" || fail "the selection matches no test"; }
 
 # build_of <commit> <folder>: prints where the project as of that commit lies, built; a folder a commit, and what is there is used.
 # Fetches the commit where the clone is shallow.
