@@ -66,9 +66,17 @@ printed() {
 work=$(mktemp -d)
 mkdir "$work/project" "$work/outputs"
 touch "$work/broker.log"
-"$GQ_ROOT/bin/gq" dev --ephemeral --port-offset "$offset" > "$work/broker.log" 2>&1 &
+"$GQ_ROOT/bin/gq" dev --dir "$work/data" --port-offset "$offset" > "$work/broker.log" 2>&1 &
 broker=$! steps=
-trap '[ -z "$steps" ] || kill -KILL -- "-$steps" 2> /dev/null || true; kill "$broker" 2> /dev/null || true; wait || true; rm -rf "$work"' EXIT
+# shellcheck disable=SC2317  # called by the trap
+cleanup() {
+  local status=$?
+  [ -z "$steps" ] || kill -KILL -- "-$steps" 2> /dev/null || true
+  kill "$broker" 2> /dev/null || true
+  wait || true
+  remove_unless_failed "$status" "$work"
+}
+trap cleanup EXIT
 until url=$(sed -n 's|^ *console *\(.*\)/console/$|\1|p' "$work/broker.log") && [ -n "$url" ]; do
   if ! kill -0 "$broker" 2> /dev/null || [ "$SECONDS" -ge 120 ]; then
     cat "$work/broker.log" >&2
