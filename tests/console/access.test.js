@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { cli } from '#console/lib/cli.js';
 import { audit } from './support/audit.js';
 import { button, open, scenario, see } from './support/browser.js';
-import { background, eventually, origin, PORT_OFFSET, shell } from './support/cluster.js';
+import { background, eventually, origin, PORT_OFFSET, shell, stopAll } from './support/cluster.js';
 
-/** Starts a separate, empty broker. @param {import('node:test').TestContext} t @param {number} offset @param {string[]} set */
+/** Replaces the cluster with an empty broker. @param {import('node:test').TestContext} t @param {number} offset @param {string[]} set */
 async function startBroker(t, offset, set) {
+  await stopAll();
   const kill = background(cli('gq dev', [], { dir: `dev-${offset}`, 'port-offset': PORT_OFFSET + offset, set }));
   t.after(kill);
   const base = origin(1 + offset);
@@ -14,6 +15,7 @@ async function startBroker(t, offset, set) {
 }
 
 scenario('a listener on all addresses serves metrics, but no data', async () => {
+  await stopAll();
   const set = ['bind=0.0.0.0:8081', 'advertised=127.0.0.1:8081', 'insecure=true'].map((s) => `listeners.http.${s}`);
   const script = `
     ip link set lo up

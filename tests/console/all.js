@@ -1,4 +1,4 @@
-// The entry point of tests/console/check.sh. The suites share one cluster and one browser, and run in this order.
+// The entry point of tests/console/check.sh. The suites share one browser, and run in this order.
 import { after, describe } from 'node:test';
 import { closeBrowser } from './support/browser.js';
 import { seed } from './support/seed.js';
@@ -22,14 +22,15 @@ describe('console', async () => {
     'jobs',
     'batches',
     'schedules',
-    'access',
-    'login',
-    'sign-in',
-    'security',
     'doctor',
     'cluster',
     'moves',
     'outage',
+    // These stop the cluster, and start brokers of their own.
+    'access',
+    'login',
+    'sign-in',
+    'security',
   ]) {
     await import(`./${suite}.test.js`);
   }

@@ -5,11 +5,14 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: tests/console/check.sh [--home DIR] [--port-offset P] [--only PATTERN] [--screenshots DIR]
+usage: tests/console/check.sh [--short] [--home DIR] [--port-offset P] [--only PATTERN] [--screenshots DIR]
 
 Unpacks the release archive, starts a temporary cluster from it and runs the browser tests in tests/console.
 Needs Linux namespaces, Node.js 20 and Chromium, either on the PATH or named by the environment variable CHROMIUM.
+After a failure, it keeps the brokers' logs and pictures of the failed screens, and names their folder.
 
+  --short             Open every screen and carry out the main actions, until the first failure. Omit the accessibility rules
+                      and the other scenarios, which the output lists.
   --home DIR          Test this installation or built clone instead of the archive.
   --port-offset P     Add P to every port (default: 5000).
   --only PATTERN      Run only the tests whose names match this regular expression.
@@ -17,12 +20,13 @@ Needs Linux namespaces, Node.js 20 and Chromium, either on the PATH or named by 
 U
 }
 
-home="" offset=5000 only=. screenshots=""
+home="" offset=5000 only=. screenshots="" short=false
 while [ $# -gt 0 ]; do
   case $1 in
     --home | --port-offset | --only | --screenshots) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
   esac
   case $1 in
+    --short) short=true; shift ;;
     --home) home=$(absolute "$2"); shift 2 ;;
     --port-offset) offset=$2; shift 2 ;;
     --only) only=$2; shift 2 ;;
@@ -41,7 +45,7 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/gq-console.XXXXXX")
 cleanup() {
   local status=$?
   "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$work" --timeout 0 > /dev/null 2>&1 || true
-  if [ "$status" -eq 0 ]; then rm -rf "$work"; else say "FAILED; broker logs and screenshots of the failures are in $work/logs"; fi
+  remove_unless_failed "$status" "$work"
 }
 trap cleanup EXIT
 trap 'exit 1' INT TERM
@@ -57,5 +61,10 @@ mkdir "$work/objects"
 GQ_TIERING_LOCATION=$work/objects GQ_STORAGE_CLEANUP_INTERVAL=2s GQ_JAVA_OPTS=-Xshare:auto \
   "$home/scripts/start-cluster.sh" --dir "$work" --port-offset "$offset"
 
-CONSOLE_HOME=$home CONSOLE_DIR=$work CONSOLE_PORT_OFFSET=$offset CONSOLE_SCREENSHOTS=$screenshots \
-  node --test-reporter=spec --test-name-pattern="$only" "$GQ_ROOT/tests/console/all.js"
+if $short; then
+  say "omitted: the accessibility rules"
+  export GQ_JIT=${GQ_JIT:-quick}
+fi
+CONSOLE_HOME=$home CONSOLE_DIR=$work CONSOLE_PORT_OFFSET=$offset CONSOLE_SCREENSHOTS=$screenshots CONSOLE_SHORT=$short \
+  node "${NODE_REPORTERS[@]}" --test-reporter-destination="$work/results.tap" --test-name-pattern="$only" "$GQ_ROOT/tests/console/all.js"
+require_passed_test "$work/results.tap"

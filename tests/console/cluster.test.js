@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { click, dialog, open, row, scenario, see, seeColumn, submit } from './support/browser.js';
+import { click, dialog, essential, open, row, scenario, see, seeColumn, submit } from './support/browser.js';
 import { api } from './support/cluster.js';
 
 scenario('a leader is moved, and balancing moves it back', async () => {
@@ -16,7 +16,7 @@ scenario('a leader is moved, and balancing moves it back', async () => {
   await seeColumn('Partitions', `Broker ${partition.preferred_leader}`, ['Leader']);
 });
 
-scenario('a log level is changed on one broker and reset', async () => {
+essential('a log level is changed on one broker and reset', async () => {
   const levels = async () =>
     (await api('get', '/settings', {})).items.map(
       ({ settings }) => settings.find(({ key }) => key === 'logging.level')?.value,

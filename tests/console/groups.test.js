@@ -1,6 +1,17 @@
 import assert from 'node:assert/strict';
 import { audit } from './support/audit.js';
-import { button, click, column, fill, follow, open, scenario, seeColumn, submit } from './support/browser.js';
+import {
+  button,
+  click,
+  column,
+  essential,
+  fill,
+  follow,
+  open,
+  scenario,
+  seeColumn,
+  submit,
+} from './support/browser.js';
 import { api } from './support/cluster.js';
 import { MARKUP, ORDERS, produce } from './support/seed.js';
 
@@ -8,7 +19,7 @@ import { MARKUP, ORDERS, produce } from './support/seed.js';
 const committed = async (group) =>
   (await api('get', '/groups/{group}', { group })).offsets.map((offset) => offset.committed);
 
-scenario('an offset reset does what its plan showed, and undo restores the offsets', async () => {
+essential('an offset reset does what its plan showed, and undo restores the offsets', async () => {
   await open('groups/billing');
   await click('Reset offsets');
   await click('Preview changes');

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import {
   click,
   column,
+  essential,
   fill,
   follow,
   open,
@@ -23,7 +24,7 @@ const awaitState = (job, expected) =>
     assert.equal((await api('get', '/queues/{queue}/jobs/{job}', { queue: 'emails', job })).state, expected),
   );
 
-scenario('jobs offer only the actions that fit their state', async () => {
+essential('jobs offer only the actions that fit their state', async () => {
   await open('jobs/emails');
   const actions = { receipt: [], invoice: ['Retry'], reminder: ['Run now', 'Cancel'], newsletter: ['Cancel'] };
   for (const [type, expected] of Object.entries(actions)) {
@@ -43,7 +44,7 @@ scenario('a dead job and its dead letter link to each other', async () => {
   await see('No further attempts');
 });
 
-scenario('a job is enqueued with a delay, run now and cancelled', async () => {
+essential('a job is enqueued with a delay, run now and cancelled', async () => {
   await open('jobs/emails');
   await click('Enqueue job');
   await submit('Enqueue in emails', { ID: 'manual-1', Payload: EXACT_JSON, 'Delay in seconds': '3600' });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { audit } from './support/audit.js';
 import { button, click, context, fill, page, scenario, see, seeColumn, submit } from './support/browser.js';
-import { origin } from './support/cluster.js';
 import { PASSWORD, startEnforcedBroker } from './support/enforced.js';
 
 /** @param {Record<string, string>} values */
@@ -48,20 +47,4 @@ scenario('an enforced cluster asks for a login, shows a user only its own topics
 
   await asAdmin('gq-admin disable-user alice');
   await button('Use a token').waitFor();
-});
-
-scenario('an open cluster warns if other machines can reach it', async () => {
-  await page.goto(`${origin()}/console/#/topics`);
-  await see('Open mode');
-  assert.equal(await page.getByText('has full access').count(), 0);
-
-  // The brokers of these tests stay on loopback, so the response is altered instead.
-  await page.route('**/api/v1/session', async (route) =>
-    route.fulfill({ json: { ...(await (await route.fetch()).json()), exposed_listeners: ['kafka'] } }),
-  );
-  await page.reload();
-  await see('Other machines can reach these listeners: kafka.');
-  await audit('open-mode');
-  await page.unrouteAll({ behavior: 'wait' });
-  await page.reload();
 });

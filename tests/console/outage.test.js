@@ -3,7 +3,7 @@ import { audit } from './support/audit.js';
 import { click, column, dialog, open, page, scenario, see, seeColumn } from './support/browser.js';
 import { api, eventually, killBroker } from './support/cluster.js';
 
-// Leaves only broker 1 running, so it is the last suite.
+// Leaves only broker 1 running, so it is the last suite that uses the cluster.
 scenario('a failover and then the loss of the majority appear without a reload', async (t) => {
   await eventually(() =>
     api(

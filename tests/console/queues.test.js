@@ -4,6 +4,7 @@ import {
   button,
   click,
   dialog,
+  essential,
   fill,
   open,
   page,
@@ -17,7 +18,7 @@ import {
 import { api, shell } from './support/cluster.js';
 import { awaitDepth, deadLetters, fail, produce } from './support/seed.js';
 
-scenario('a queue is created, changed, paused, purged and deleted', async () => {
+essential('a queue is created, changed, paused, purged and deleted', async () => {
   const queue = 'shipments';
   await open('queues');
   await click('Create queue');
@@ -44,6 +45,17 @@ scenario('a queue is created, changed, paused, purged and deleted', async () => 
   await click('Delete queue');
   await submit('Delete queue shipments', { 'Type shipments to confirm': queue });
   assert.equal((await api('get', '/queues', { q: queue })).total, 0);
+});
+
+essential('a dead letter is redriven', async () => {
+  const queue = 'invoices';
+  await api('put', '/queues/{queue}', { queue }, { partitions: 1 });
+  await deadLetters(queue, 1, 'printer offline');
+  await awaitDepth(queue, { dead: 1 });
+  await open('queues/invoices?tab=dead');
+  await click('Redrive', row('printer offline'));
+  await submit('Redrive dead letters of invoices');
+  await awaitDepth(queue, { ready: 1, dead: 0 });
 });
 
 scenario('dead letters are redriven by filter beyond one page, one by one, and slowly until stopped', async () => {

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import {
   click,
   context,
+  essential,
   fill,
   follow,
   open,
@@ -43,7 +44,7 @@ scenario('a copied link opens the record in a new window, with exact numbers', a
   await other.close();
 });
 
-scenario('messages are found by text, offset and time, and paged', async () => {
+essential('messages are found by text, offset and time, and paged', async () => {
   await open('topics/orders');
   await fill({ 'Search messages': 'a-48001' }, page);
   await seeColumn('Messages', 'Key', ['customer-107']);
@@ -59,7 +60,7 @@ scenario('messages are found by text, offset and time, and paged', async () => {
   await see('A-48601', page.getByRole('row').nth(1));
 });
 
-scenario('the live tail shows each matching record once, also after the tab was hidden', async () => {
+essential('the live tail shows each matching record once, also after the tab was hidden', async () => {
   /** @param {boolean} value */
   const setHidden = (value) =>
     page.evaluate((value) => {

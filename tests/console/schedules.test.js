@@ -3,6 +3,7 @@ import {
   button,
   click,
   dialog,
+  essential,
   fill,
   open,
   page,
@@ -19,7 +20,7 @@ import { MARKUP, produce } from './support/seed.js';
 
 const topic = 'partner.imports';
 
-scenario('a schedule is created and deleted, and a delayed record is delivered early', async () => {
+essential('a schedule is created and deleted, and a delayed record is delivered early', async () => {
   await produce(topic, { key: 'delayed', value: 'call Ada', delay_ms: 3_600_000 });
   await open('schedules');
   await click('Create schedule');

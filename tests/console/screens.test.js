@@ -1,60 +1,52 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
 import { audit, violations } from './support/audit.js';
-import { click, dialog, fill, open, page, row, scenario, see } from './support/browser.js';
+import { click, dialog, essential, fill, open, page, row, scenario, see } from './support/browser.js';
+import { api, origin } from './support/cluster.js';
+import { checkScreen, failedRequests, SCREENS, SECURED_SCREENS } from './support/screens.js';
 import { MARKUP } from './support/seed.js';
 
 const markup = encodeURIComponent(MARKUP);
 
-/** @type {[name: string, view: string, text: string][]} */
-const SCREENS = [
-  ['topics', 'topics', 'partner.imports'],
-  ['messages', 'topics/orders?key=customer-107', 'A-48001'],
-  ['messages-unusual', 'topics/partner.imports', MARKUP],
-  ['topic-settings', 'topics/orders?tab=settings', 'retention_ms'],
-  ['record', 'topics/orders/records/0/7', 'application/json'],
-  ['groups', 'groups', MARKUP],
-  ['group', 'groups/search-indexer', 'Stop the consumers'],
-  ['queues', 'queues', 'webhooks'],
-  ['queue', 'queues/webhooks', MARKUP],
-  ['dead-letters', 'queues/webhooks?tab=dead', MARKUP],
-  ['job-queues', 'jobs', 'emails'],
-  ['jobs', 'jobs/emails', MARKUP],
-  ['job', 'jobs/emails/receipt-1041', 'SMTP 421'],
-  ['jobs-of-batch', 'jobs/imports', 'Waits for batch'],
-  ['job-failed', 'jobs/imports/page-3', 'in import_row'],
-  ['job-large-result', 'jobs/imports/page-1', 'Show all'],
-  ['job-dropped-result', 'jobs/imports/page-2', 'was not stored'],
-  ['batch', 'jobs/imports/batches/catalog-2027-01', 'page-5'],
-  ['schedules-with-runs', 'schedules/imports', 'After batch'],
-  ['scheduled-topics', 'schedules', 'emails'],
-  ['schedules', 'schedules/emails', MARKUP],
-  ['brokers', 'brokers', 'Broker 3'],
-  ['broker', 'brokers/2?q=logging', 'Alive'],
-  ['partitions', 'partitions', 'orders/2'],
-  ['connections', 'connections', 'gRPC'],
-  ['doctor', 'doctor', 'Clocks'],
-  ['security-without-login', 'security', 'Log in to manage security'],
-  ['error', 'topics/missing', 'does not exist'],
-  ['overview', '', 'Produced'],
-];
-
-for (const [name, view, text] of SCREENS) {
-  scenario(`screen: ${name}`, async () => {
-    await open(view);
-    await see(text);
-    await audit(name);
-  });
-}
-
-scenario('screen: dead-letter', async () => {
-  await open('queues/webhooks?tab=dead');
-  await row(MARKUP).getByRole('link').click();
-  await see('Failed attempts');
-  await see(MARKUP);
-  await audit('dead-letter');
+test('every route of the console has a screen in these tests', () => {
+  const source = readFileSync(new URL(import.meta.resolve('#console/shell/routes.js')), 'utf8');
+  const routes = [...source.matchAll(/^ {2}'?([\w*/-]*)'?: /gm)].map(([, pattern = '']) => pattern);
+  const views = [...SCREENS, ...SECURED_SCREENS].map(([, view]) => view.replace(/\?.*/, ''));
+  const unlisted = routes.filter((route) => !views.some((view) => view.match(`^${route.replaceAll('*', '[^/]+')}$`)));
+  // These two have scenarios of their own below.
+  assert.deepEqual(unlisted, ['routes/*', 'queues/*/dead-letters/*']);
 });
 
-scenario('screen: enqueue', async () => {
+essential('the console loads without a failed request', async () => {
+  const load = () => page.goto(`${origin()}/console/`).then(() => see('Produced'));
+  assert.deepEqual(await failedRequests(load), []);
+});
+
+for (const screen of SCREENS) essential(`screen: ${screen[0]}`, () => checkScreen(screen));
+
+essential('screen: error', async () => {
+  const failures = await failedRequests(() => open('topics/missing'));
+  assert.ok(failures.includes('404 /api/v1/topics/missing'), String(failures));
+  await see('does not exist');
+  await audit('error');
+});
+
+essential('screen: new-route', async () => {
+  for (const topic of ['likes', 'like-copies']) await api('put', '/topics/{topic}', { topic }, { partitions: 1 });
+  await api('post', '/routes', {}, { name: 'copy-likes', source: 'likes', default_target: 'like-copies' });
+  await checkScreen(['new-route', 'routes/copy-likes', 'Source partitions']);
+  for (const topic of ['likes', 'like-copies', 'copy-likes-dead']) await api('delete', '/topics/{topic}', { topic });
+});
+
+essential('screen: dead-letter', async () => {
+  await open('queues/webhooks?tab=dead');
+  const link = await row(MARKUP).getByRole('link').getAttribute('href');
+  await checkScreen(['dead-letter', String(link).replace('#/', ''), 'Failed attempts']);
+  await see(MARKUP);
+});
+
+essential('screen: enqueue', async () => {
   await open('jobs/imports');
   await click('Enqueue job');
   await fill({ 'Further options': 'on' });
@@ -68,7 +60,7 @@ scenario('the accessibility check detects low contrast', async () => {
   assert.match((await violations()).join(), /color-contrast/);
 });
 
-scenario('markup stays text in headings, values and headers', async () => {
+essential('markup stays text in headings, values and headers', async () => {
   const views = { 'topics/partner.imports/records/0/1': 4, [`groups/${markup}`]: 1, [`jobs/emails/${markup}`]: 4 };
   for (const [view, occurrences] of Object.entries(views)) {
     await open(view);

@@ -7,6 +7,7 @@ import {
   column,
   context,
   dialog,
+  essential,
   fill,
   follow,
   open,
@@ -21,6 +22,7 @@ import {
 } from './support/browser.js';
 import { eventually } from './support/cluster.js';
 import { PASSWORD, startEnforcedBroker } from './support/enforced.js';
+import { checkScreen, SECURED_SCREENS } from './support/screens.js';
 import { MARKUP } from './support/seed.js';
 
 const CLUSTER = 'production <eu> 100%';
@@ -74,6 +76,11 @@ async function grant(values, command) {
 describe('an enforced cluster', () => {
   after(() => broker?.kill());
 
+  essential('security: the superuser logs in and opens every screen', async () => {
+    await openAs('admin', '');
+    for (const screen of SECURED_SCREENS) await checkScreen(screen, broker.base);
+  });
+
   scenario('security: the shell names the cluster and fits, and the overview shows the last backup', async () => {
     await openAs('admin', '');
     await see(CLUSTER, page.getByRole('main'));
@@ -91,7 +98,7 @@ describe('an enforced cluster', () => {
     await see(/ago|now/, tile);
   });
 
-  scenario('security: a user is created, changed, disabled and deleted', async () => {
+  essential('security: a user is created, changed, disabled and deleted', async () => {
     await openAs('admin', 'security');
     await click('Create user');
     await fill({ Name: 'ana@shop', Roles: 'analysts, billing' });

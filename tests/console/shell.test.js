@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { audit } from './support/audit.js';
 import {
   button,
   click,
@@ -13,7 +14,7 @@ import {
   seeColumn,
   WIDE,
 } from './support/browser.js';
-import { eventually } from './support/cluster.js';
+import { eventually, origin } from './support/cluster.js';
 import { produce } from './support/seed.js';
 
 scenario('the overview lists three brokers, and its charts have tables', async () => {
@@ -62,4 +63,20 @@ scenario('a narrow screen has a menu', async () => {
   await see('fraud-detection');
   assert.equal(await page.getByRole('navigation', { name: 'Sections' }).isVisible(), false);
   await page.setViewportSize(WIDE);
+});
+
+scenario('an open cluster warns if other machines can reach it', async () => {
+  await page.goto(`${origin()}/console/#/topics`);
+  await see('Open mode');
+  assert.equal(await page.getByText('has full access').count(), 0);
+
+  // The brokers of these tests stay on loopback, so the response is altered instead.
+  await page.route('**/api/v1/session', async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), exposed_listeners: ['kafka'] } }),
+  );
+  await page.reload();
+  await see('Other machines can reach these listeners: kafka.');
+  await audit('open-mode');
+  await page.unrouteAll({ behavior: 'wait' });
+  await page.reload();
 });

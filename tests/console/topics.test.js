@@ -5,6 +5,7 @@ import {
   button,
   click,
   dialog,
+  essential,
   fill,
   follow,
   open,
@@ -33,7 +34,7 @@ scenario('adding partitions to a compacted topic needs its name', async () => {
   await api('delete', '/topics/{topic}', { topic });
 });
 
-scenario('a topic is created, changed and deleted', async () => {
+essential('a topic is created, changed and deleted', async () => {
   const topic = 'returns';
   await open('topics');
   await click('Create topic');

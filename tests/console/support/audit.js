@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import axe from 'axe-core';
 import { NARROW, page, WIDE } from './browser.js';
+import { SHORT } from './cluster.js';
 
 const SCREENSHOTS = process.env.CONSOLE_SCREENSHOTS;
 
@@ -19,11 +20,12 @@ export async function audit(name) {
   for (const [width, viewport] of Object.entries({ narrow: NARROW, wide: WIDE })) {
     await page.setViewportSize(viewport);
     for (const colorScheme of /** @type {const} */ (['dark', 'light'])) {
-      if (viewport === NARROW && !SCREENSHOTS) continue;
+      const checksRules = viewport === WIDE && !SHORT;
+      if (!checksRules && !SCREENSHOTS) continue;
       await page.emulateMedia({ colorScheme });
       await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
       if (SCREENSHOTS) await page.screenshot({ path: `${SCREENSHOTS}/${name}-${colorScheme}-${width}.png` });
-      if (viewport === WIDE) problems.push(...(await violations()));
+      if (checksRules) problems.push(...(await violations()));
     }
     if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
       problems.push(`the ${width} page scrolls sideways`);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { chromium } from 'playwright-core';
-import { DIR, eventually, origin, TIMEOUT_MS } from './cluster.js';
+import { DIR, eventually, origin, SHORT, TIMEOUT_MS } from './cluster.js';
 
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM,
@@ -28,16 +28,20 @@ const errors = [];
 page.on('pageerror', (error) => errors.push(error.stack ?? error.message));
 page.on('console', (message) => message.text().includes('Content Security Policy') && errors.push(message.text()));
 
-/**
- * A test that also fails on a script error or a violation of the content policy.
- * @param {string} name @param {(t: import('node:test').TestContext) => Promise<void>} body
- */
-export const scenario = (name, body) =>
+/** @typedef {(name: string, body: (t: import('node:test').TestContext) => Promise<void>) => unknown} Scenario */
+
+let failed = false;
+
+/** A scenario that the short form includes. @type {Scenario} */
+export const essential = (name, body) =>
   test(name, async (t) => {
+    // With a broken console, each scenario waits for a minute.
+    if (SHORT && failed) return t.skip('omitted after a failure');
     try {
       await body(t);
       assert.deepEqual(errors, []);
     } catch (error) {
+      failed = true;
       for (const text of [...errors.splice(0), ...(await page.getByRole('alert').allInnerTexts())]) t.diagnostic(text);
       await page.screenshot({ path: `${DIR}/logs/${name.replace(/\W+/g, '-')}.png` });
       await page.setViewportSize(WIDE);
@@ -45,13 +49,26 @@ export const scenario = (name, body) =>
     }
   });
 
-/** Opens a view afresh and waits for its data. @param {string} view */
-export async function open(view, base = origin()) {
+/** A test that also fails on a script error or a violation of the content policy. @type {Scenario} */
+export const scenario = SHORT ? (name) => test(name, { skip: 'omitted by --short' }) : essential;
+
+/** Closes the current screen, which ends its requests. */
+export async function leave(base = origin()) {
   await page.goto(`${base}/console/#/nowhere`);
   await see('Page not found');
+}
+
+/** Opens a view after `leave`, and waits for its data. @param {string} view */
+export async function enter(view, base = origin()) {
   await page.goto(`${base}/console/#/${view}`);
   await page.getByText('Page not found').waitFor({ state: 'detached' });
   await page.locator('.skeleton').first().waitFor({ state: 'detached' });
+}
+
+/** Opens a view afresh and waits for its data. @param {string} view */
+export async function open(view, base = origin()) {
+  await leave(base);
+  await enter(view, base);
 }
 
 /** @typedef {import('playwright-core').Locator | import('playwright-core').Page} Scope */

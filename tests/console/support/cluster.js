@@ -10,6 +10,7 @@ if (!CONSOLE_HOME || !CONSOLE_DIR) throw new Error('Run these tests with tests/c
 export const HOME = CONSOLE_HOME;
 export const DIR = CONSOLE_DIR;
 export const PORT_OFFSET = Number(CONSOLE_PORT_OFFSET);
+export const SHORT = process.env.CONSOLE_SHORT === 'true';
 export const TIMEOUT_MS = Number(process.env.CONSOLE_TIMEOUT_MS ?? 60_000);
 
 export const origin = (broker = 1) => `http://127.0.0.1:${8080 + PORT_OFFSET + broker}`;
@@ -28,14 +29,27 @@ export async function shell(line, input) {
   return (await running).stdout;
 }
 
+/** @type {(() => void)[]} */
+const kills = [];
+function killBackground() {
+  for (const kill of kills.splice(0)) kill();
+}
+process.on('exit', killBackground);
+
 /** Starts a command that ends with the tests at the latest. @param {string} line */
 export function background(line) {
   const log = openSync(`${DIR}/logs/background.log`, 'a');
   const child = spawn('sh', ['-c', `exec ${line}`], { env, cwd: DIR, stdio: ['ignore', 'ignore', log] });
   const kill = () => child.kill('SIGKILL');
   child.unref();
-  process.on('exit', kill);
+  kills.push(kill);
   return kill;
+}
+
+/** Stops the cluster and every background command, so that a separate broker has the machine to itself. */
+export async function stopAll() {
+  killBackground();
+  await shell(`"${HOME}/scripts/stop-cluster.sh" --dir . --timeout 0`);
 }
 
 /** @param {number} broker */

@@ -1,12 +1,13 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { cli } from '#console/lib/cli.js';
-import { background, DIR, eventually, HOME, origin, PORT_OFFSET, shell } from './cluster.js';
+import { background, DIR, eventually, HOME, origin, PORT_OFFSET, shell, stopAll } from './cluster.js';
 
 /** The password of the superuser `admin`. */
 export const PASSWORD = 'correct horse <battery>';
 
-/** Starts a separate broker with TLS in enforced mode. @param {number} offset @param {string[]} settings */
+/** Replaces the cluster with a broker with TLS in enforced mode. @param {number} offset @param {string[]} settings */
 export async function startEnforcedBroker(offset, settings = []) {
+  await stopAll();
   writeFileSync(`${DIR}/password`, `${PASSWORD}\n`);
   if (!existsSync(`${DIR}/keys`)) await shell(`"${HOME}/scripts/make-certificates.sh" keys broker,127.0.0.1`);
   const tls = [
