@@ -5,20 +5,23 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: integrations/python/check.sh [--port-offset P] [--python FILE] [-- PYTEST_OPTION...]
+usage: integrations/python/check.sh [--short] [--port-offset P] [--python FILE] [-- PYTEST_OPTION...]
 
 Builds the wheel of integrations/python, installs it in a temporary environment, and runs its tests and its tutorial against
 temporary brokers. The first run installs Python and the package's dependencies with micromamba. Needs OpenSSL.
+After a failure, it keeps the brokers' logs and names their folder.
 
+  --short           Omit the tutorial, and the tests that are marked slow or timing. The output lists them.
   --port-offset P   Add P to every port (default: 5000).
   --python FILE     Run the tests with this interpreter, which must have aiohttp, pip and pytest.
   PYTEST_OPTION     Passed to pytest, such as -k drain. The tutorial is then skipped.
 U
 }
 
-offset=5000 python=
+offset=5000 python= short=false
 while [ $# -gt 0 ]; do
   case $1 in
+    --short) short=true; shift ;;
     --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; offset=$2; shift 2 ;;
     --python) [ $# -ge 2 ] || usage_error "$1 needs a value"; python=$2; shift 2 ;;
     --) shift; break ;;
@@ -30,8 +33,9 @@ whole_number --port-offset "$offset" 0 44000
 require openssl
 tools=$(python_environment)/bin
 build_missing
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+work=$(mktemp -d "${TMPDIR:-/tmp}/gq-python.XXXXXX")
+trap 'remove_unless_failed $? "$work"' EXIT
+trap 'exit 1' INT TERM
 
 # The dependencies come from conda-forge, so pip needs no index. It reads the last variable inverted: 0 turns isolation off.
 export PIP_NO_INDEX=1 PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_BUILD_ISOLATION=0 PYTHONDONTWRITEBYTECODE=1
@@ -55,16 +59,20 @@ run_tutorial() {
   PATH=$work/tutorial/bin:$PATH "$GQ_ROOT/tests/manual/run-tutorial.sh" "$GQ_ROOT/docs/tutorials/jobs-python.md" $((offset + 30))
 }
 
+selection=()
+if $short; then
+  # With a broken package, each test waits for a minute.
+  selection=(-m 'not slow and not timing' --maxfail 3)
+  export GQ_JIT=${GQ_JIT:-quick}
+fi
 if [ $# -gt 0 ]; then
-  run_pytest selected "$tests" "$@"
+  run_pytest selected "$tests" "${selection[@]}" "$@"
   exit
 fi
-# Most tests wait more than they compute, so those that start their own brokers run beside the others.
+# A broker runs until its session ends, so the tests that need other brokers have a session of their own.
 own=("$tests"/test_{cluster,security,tokens}.py)
-run_pytest shared "$tests" "${own[@]/#/--ignore=}" > shared.log 2>&1 &
-shared=$! status=0
-run_pytest own "${own[@]}" || status=1
-run_tutorial || status=1
-wait "$shared" || status=1
-cat shared.log
+status=0
+run_pytest shared "$tests" "${own[@]/#/--ignore=}" "${selection[@]}" || status=1
+run_pytest own "${own[@]}" "${selection[@]}" || status=1
+if $short; then say "omitted: the tutorial"; else run_tutorial || status=1; fi
 exit "$status"

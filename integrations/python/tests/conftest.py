@@ -10,6 +10,13 @@ import gq
 from harness import HOME, OFFSET, Broker, Secured, dev_broker, run
 
 
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """Names the marked tests that were omitted, which pytest only counts."""
+    for test in terminalreporter.stats.get("deselected", []):
+        for mark in filter(test.get_closest_marker, ["slow", "timing"]):
+            terminalreporter.write_line(f"omitted ({mark}): {test.path.name}::{test.name}")
+
+
 @pytest.fixture(scope="session")
 def broker(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Broker]:
     with dev_broker(OFFSET, tmp_path_factory.mktemp("broker"), {}):
@@ -23,8 +30,8 @@ def queue() -> str:
 
 @pytest.fixture
 def app(broker: Broker, queue: str) -> gq.App:
-    """An app on a new queue with one partition, a short backoff and a lease of two seconds."""
-    broker.create_queue(queue, lease_ms=2_000)
+    """An app on a new queue with one partition, a short backoff and a lease that outlasts any stall."""
+    broker.create_queue(queue, lease_ms=600_000)
     return gq.App(queue, url=broker.url)
 
 
@@ -49,6 +56,6 @@ def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
     broker = Broker(OFFSET + 40, tls, {"GQ_TLS_CA": authority, "GQ_TLS_CERT": certificate, "GQ_TLS_KEY": key})
     with dev_broker(broker.offset, keys, env):
         broker.create_queue("shop")
-        broker.cli("gq-admin", "create-user", "shop", "--certificate")
-        broker.cli("gq-admin", "grant", "shop", "--operation=read,write", "--topic=shop", "--queue=shop", "--prefix")
-        yield Secured(broker, keys, broker.cli("gq-admin", "create-token", "shop"))
+        broker.api("POST", "/users", {"name": "shop", "certificate_login": True})
+        broker.allow_jobs("User:shop", "shop", "prefixed")
+        yield Secured(broker, keys, broker.api("POST", "/tokens", {"owner": "shop"})["token"])

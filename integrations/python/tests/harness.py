@@ -16,6 +16,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar
+from unittest import mock
 
 import gq
 
@@ -71,6 +72,12 @@ class Broker:
         settings = {"retry_first_ms": 10, **settings}
         self.api("PUT", f"/queues/{name}", {"jobs": True, "partitions": partitions, "settings": settings})
 
+    def allow_jobs(self, principal: str, name: str, pattern: str = "literal") -> None:
+        """Grants read and write on the topics and queues that match."""
+        acl = {"principal": principal, "name": name, "pattern": pattern}
+        items = [{**acl, "operation": op, "resource_type": on} for op in ("read", "write") for on in ("topic", "group")]
+        self.api("POST", "/acls", {"items": items})
+
     def depth(self, queue: str) -> dict[str, int]:
         return dict(self.api("GET", f"/queues/{queue}")["depth"])
 
@@ -94,7 +101,7 @@ class Secured:
 @contextlib.contextmanager
 def dev_broker(offset: int, folder: Path, env: Mapping[str, str]) -> Iterator[None]:
     command = [str(HOME / "bin/gq"), "dev", "--dir", str(folder / "data"), "--port-offset", str(offset)]
-    log = folder / "output"
+    log = folder / "output.log"
     with log.open("w") as output:
         process = subprocess.Popen(command, env={**os.environ, **env}, stdout=output, stderr=output)
     try:
@@ -110,7 +117,8 @@ def dev_broker(offset: int, folder: Path, env: Mapping[str, str]) -> Iterator[No
 def working(app: gq.App, **options: Any) -> Iterator[Future[None]]:
     """Runs a worker in this process, and raises its error on exit."""
     worker = gq.Worker(app, **options)
-    with ThreadPoolExecutor(1) as pool:
+    # A stopping worker awaits its last poll, which would add two seconds to every test.
+    with mock.patch("gq._session._POLL", 0.2), ThreadPoolExecutor(1) as pool:
         running = pool.submit(worker.run)
         try:
             yield running

@@ -28,11 +28,10 @@ class Signer:
 
     def __init__(self, folder: Path) -> None:
         self._key = folder / "provider.key"
-        self.keys_file = folder / "provider.json"
         run("openssl", "genrsa", "-out", self._key, "2048")
         modulus = run("openssl", "rsa", "-in", self._key, "-noout", "-modulus").strip().removeprefix("Modulus=")
         key = {"kty": "RSA", "kid": "one", "e": "AQAB", "n": encode(bytes.fromhex(modulus))}
-        self.keys_file.write_text(json.dumps({"keys": [key]}))
+        self.public_keys = json.dumps({"keys": [key]})
 
     def token(self, lifetime: int = 600, audience: str = "gq") -> str:
         now = int(time.time())

@@ -49,6 +49,7 @@ def test_any_text_is_an_id_key_or_name(app: gq.App) -> None:
         assert app.get_schedule(text).name == text
 
 
+@pytest.mark.slow
 def test_bulk_enqueue_splits_by_count_and_size(app: gq.App, broker: Broker) -> None:
     threads = set()
 
@@ -216,6 +217,7 @@ def test_client_is_shared_by_threads_and_forked_children(app: gq.App, broker: Br
     assert broker.depth(app.queue)["ready"] == 2 + 12 * 25
 
 
+@pytest.mark.slow
 def test_jobs_of_the_cli_run_in_python(app: gq.App, broker: Broker) -> None:
     app.handler("")(lambda payload: {"got": payload})
     payloads = [{"to": "Zoë"}, "plain text", "NaN", [1, 2.5]]
@@ -227,6 +229,7 @@ def test_jobs_of_the_cli_run_in_python(app: gq.App, broker: Broker) -> None:
     assert json.loads(broker.cli("gq", "jobs", "wait", "0", "--queue", app.queue)) == {"got": {"to": "Zoë"}}
 
 
+@pytest.mark.slow
 def test_jobs_of_python_run_in_the_cli(app: gq.App, broker: Broker) -> None:
     jobs = [app.enqueue("t", payload) for payload in [{"to": "ada"}, "ada", b"ada"]]
 

@@ -28,6 +28,7 @@ def cluster(tmp_path: Path) -> Iterator[dict[int, int]]:
         run(HOME / "scripts/stop-cluster.sh", "--dir", folder, "--timeout", "0")
 
 
+@pytest.mark.slow
 def test_acknowledged_jobs_survive_a_paused_broker_a_killed_leader_and_a_killed_worker(
     cluster: dict[int, int], queue: str, tmp_path: Path
 ) -> None:

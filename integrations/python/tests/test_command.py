@@ -43,6 +43,7 @@ def test_second_signal_exits_immediately(app: gq.App, broker: Broker, tmp_path: 
         assert worker.exit_code() == 128 + signal.SIGINT
 
 
+@pytest.mark.slow
 def test_job_that_kills_its_workers_dies_alone(broker: Broker, queue: str, tmp_path: Path) -> None:
     broker.create_queue(queue, partitions=3, lease_ms=1_000, max_attempts=2)
     client = gq.Client(queue, url=broker.url)

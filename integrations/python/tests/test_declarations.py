@@ -74,6 +74,7 @@ async def use() -> None:
 """
 
 
+@pytest.mark.slow
 def test_installed_package_types_payloads_and_results(tmp_path: Path) -> None:
     (tmp_path / "usage.py").write_text(USAGE)
     run(os.environ["TEST_MYPY"], "--strict", "--python-executable", sys.executable, tmp_path / "usage.py")

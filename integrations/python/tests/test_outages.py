@@ -118,6 +118,7 @@ def test_job_that_arrives_during_the_last_poll_is_released(broker: Broker, queue
     assert (status.state, status.attempts) == ("pending", 0)
 
 
+@pytest.mark.slow
 def test_worker_that_cannot_settle_stops_leasing(broker: Broker, queue: str) -> None:
     broker.create_queue(queue, lease_ms=600_000)
     rejected: list[str] = []

@@ -25,6 +25,7 @@ def test_token_and_authority_come_from_the_environment(secured: Secured, monkeyp
         assert app.job(app.fire_schedule("s").last_job_id or "").result(PATIENCE) == "Hello, again"
 
 
+@pytest.mark.slow
 def test_grants_of_the_tutorial_allow_retrying_a_dead_job(secured: Secured) -> None:
     secured.broker.create_queue("jobs")
     secured.broker.cli("gq-admin", "create-user", "tutorial", "--certificate")

@@ -26,9 +26,9 @@ from provider import ISSUER, SECRET, Provider, Signer, encode
 @pytest.fixture(scope="module")
 def signer(secured: Secured) -> Signer:
     signer = Signer(secured.keys)
-    issuer = ["corp", "--url", ISSUER, "--audience=gq", "--clock-skew=0", f"--keys-file={signer.keys_file}"]
-    secured.broker.cli("gq-admin", "set-issuer", *issuer)
-    secured.broker.cli("gq-admin", "grant", "User:corp:shop", "--operation=read,write", "--topic=*", "--queue=*")
+    issuer = {"url": ISSUER, "audiences": ["gq"], "clock_skew_ms": 0, "keys": signer.public_keys}
+    secured.broker.api("PUT", "/issuers/corp", issuer)
+    secured.broker.allow_jobs("User:corp:shop", "*")
     return signer
 
 
@@ -64,6 +64,7 @@ def test_concurrent_calls_share_one_request_to_the_provider(secured: Secured, pr
     assert provider.requests == [{"grant_type": "client_credentials", "scope": "gq jobs"}]
 
 
+@pytest.mark.slow
 def test_idle_client_refreshes_until_it_is_dropped(secured: Secured, provider: Provider) -> None:
     provider.lifetime = 3
     source = grant(secured, provider)
@@ -141,6 +142,7 @@ def test_errors_tell_a_fixed_token_from_a_stale_source(secured: Secured, signer:
 
 
 @pytest.mark.parametrize("response", [(503, ""), (401, '{"error": "invalid_client"}')])
+@pytest.mark.slow
 def test_worker_outlasts_an_outage_that_is_longer_than_its_token(
     response: tuple[int, str], secured: Secured, provider: Provider, queue: str, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -158,6 +158,7 @@ def test_unstorable_result_completes_the_job(app: gq.App, caplog: pytest.LogCapt
     assert caplog.text.count("result dropped") == 3
 
 
+@pytest.mark.slow
 def test_many_large_results_are_split_over_requests(app: gq.App, broker: Broker) -> None:
     large = app.handler("t")(lambda: '"' * 32_000)
     jobs = app.enqueue_many([large.new_job()] * 300)
@@ -182,6 +183,7 @@ def test_concurrency_is_reached_and_not_exceeded(app: gq.App, broker: Broker) ->
         assert [job.wait(PATIENCE).state for job in jobs] == ["completed"] * 50
 
 
+@pytest.mark.slow
 def test_backlog_runs_each_job_once(broker: Broker, queue: str) -> None:
     app = gq.App(queue, url=broker.url)
     seen: list[int] = []
@@ -193,7 +195,11 @@ def test_backlog_runs_each_job_once(broker: Broker, queue: str) -> None:
     assert sorted(seen) == list(range(20_000))
 
 
-def test_lease_is_renewed_while_a_handler_blocks_the_event_loop(app: gq.App) -> None:
+@pytest.mark.timing
+def test_lease_is_renewed_while_a_handler_blocks_the_event_loop(broker: Broker, queue: str) -> None:
+    broker.create_queue(queue, lease_ms=2_000)
+    app = gq.App(queue, url=broker.url)
+
     @app.handler("t")
     async def block(_: None, job: gq.Job) -> int:
         job.progress("half " * 1_000)
@@ -207,6 +213,7 @@ def test_lease_is_renewed_while_a_handler_blocks_the_event_loop(app: gq.App) -> 
     assert len(job.status().history) == 1
 
 
+@pytest.mark.timing
 def test_timeout_ends_the_attempt_and_frees_the_slot(app: gq.App) -> None:
     unblock = threading.Event()
 
@@ -231,7 +238,9 @@ def test_timeout_ends_the_attempt_and_frees_the_slot(app: gq.App) -> None:
         assert lines[2].endswith(f"in {function}")
 
 
-def test_cancellation_reaches_running_handlers(app: gq.App) -> None:
+def test_cancellation_reaches_running_handlers(broker: Broker, queue: str) -> None:
+    broker.create_queue(queue, lease_ms=6_000)  # The worker notices a cancellation when it renews the lease.
+    app = gq.App(queue, url=broker.url)
     started, noticed = [], []
 
     @app.handler("blocking")
@@ -275,6 +284,7 @@ class Gate:
         eventually(lambda: self.behind[-1].status().started_at)
 
 
+@pytest.mark.timing
 def test_prefetched_job_does_not_start_after_its_cancellation(app: gq.App) -> None:
     gate = Gate(app)
     with working(app, concurrency=1):
@@ -286,6 +296,7 @@ def test_prefetched_job_does_not_start_after_its_cancellation(app: gq.App) -> No
     assert gate.ran == [0] * 100 + [2]
 
 
+@pytest.mark.timing
 def test_blocked_worker_releases_what_it_prefetched(app: gq.App) -> None:
     gate = Gate(app)
     with working(app, concurrency=1):
@@ -295,6 +306,7 @@ def test_blocked_worker_releases_what_it_prefetched(app: gq.App) -> None:
         gate.opened.set()
 
 
+@pytest.mark.timing
 def test_slow_jobs_are_not_prefetched(app: gq.App, broker: Broker) -> None:
     @app.handler("t")
     def count_leases() -> int:
@@ -306,6 +318,7 @@ def test_slow_jobs_are_not_prefetched(app: gq.App, broker: Broker) -> None:
         assert [job.result(PATIENCE) for job in jobs] == [1] * 4
 
 
+@pytest.mark.timing
 def test_suspects_run_one_at_a_time_and_alone_on_their_last_attempt(broker: Broker, queue: str) -> None:
     broker.create_queue(queue, partitions=3, lease_ms=2_000)
     app = gq.App(queue, url=broker.url)
