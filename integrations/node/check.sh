@@ -5,19 +5,22 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: integrations/node/check.sh [--port-offset P] [--only NAME]...
+usage: integrations/node/check.sh [--short] [--port-offset P] [--only NAME]...
 
 Builds the npm package, installs it in a temporary folder, compiles the tests against its declarations and runs them. Then follows
 the tutorial. Each test file starts its own brokers. Needs Node.js 20, OpenSSL and the npm registry, and builds gq if necessary.
+After a failure, it keeps the brokers' logs and names their folder.
 
+  --short           Omit the tutorial, and the tests that are marked as slow or as sensitive to timing. The output lists them.
   --port-offset P   Add P to the brokers' ports (default: 4400).
   --only NAME       Run only this part: tutorial, or a file of integrations/node/test without .test.ts. May be repeated.
 U
 }
 
-offset=4400 parts=()
+offset=4400 parts=() short=false
 while [ $# -gt 0 ]; do
   case $1 in
+    --short) short=true; shift ;;
     --port-offset) offset=${2:-}; whole_number "$1" "$offset" 0 45000; shift 2 ;;
     --only)
       [ "${2:-}" = tutorial ] || [ -f "$GQ_ROOT/integrations/node/test/${2:-}.test.ts" ] || usage_error "--only: ${2:-''} is not a part"
@@ -28,15 +31,22 @@ while [ $# -gt 0 ]; do
 done
 if [ ${#parts[@]} -eq 0 ]; then
   for file in "$GQ_ROOT"/integrations/node/test/*.test.ts; do parts+=("$(basename "$file" .test.ts)"); done
-  parts+=(tutorial)
+  if $short; then say "omitted: the tutorial"; else parts+=(tutorial); fi
 fi
+if $short; then export GQ_JIT=${GQ_JIT:-quick}; fi
 
 build_missing
 tarball=$("$GQ_ROOT/scripts/package-node.sh")
-work=$(mktemp -d) tests=
-trap '[ -z "$tests" ] || kill -KILL -- "-$tests" 2> /dev/null || true
+work=$(mktemp -d "${TMPDIR:-/tmp}/gq-node.XXXXXX") tests=
+# shellcheck disable=SC2317  # called by the trap
+cleanup() {
+  local status=$?
+  [ -z "$tests" ] || kill -KILL -- "-$tests" 2> /dev/null || true
   [ ! -d "$work/cluster" ] || "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$work/cluster" > /dev/null 2>&1 || true
-  rm -rf "$work"' EXIT
+  remove_unless_failed "$status" "$work"
+}
+trap cleanup EXIT
+trap 'exit 1' INT TERM
 unset GQ_HTTP_URL GQ_BOOTSTRAP GQ_TOKEN GQ_TOKEN_FILE GQ_TLS_CA
 export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=false
 
@@ -51,9 +61,11 @@ for part in "${parts[@]}"; do
     continue
   fi
   set -m # gives the tests a process group, so that no broker or worker outlives a test that hangs
-  GQ_HOME=$GQ_ROOT PORT_OFFSET=$offset timeout --foreground 300 node --enable-source-maps --test-reporter=spec "$part.test.js" < /dev/null &
+  GQ_HOME=$GQ_ROOT PORT_OFFSET=$offset SHORT=$short timeout --foreground 300 \
+    node --enable-source-maps "${NODE_REPORTERS[@]}" --test-reporter-destination="$part.tap" "$part.test.js" < /dev/null &
   tests=$!
   set +m
   wait "$tests" || fail "$part.test.ts failed"
   tests=
 done
+[ "${parts[*]}" = tutorial ] || require_passed_test ./*.tap

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { EnqueuedJob, EnqueueManyError, JobCancelledError, PermanentError, Queue, TimeoutError } from 'gq-jobs';
 import { BOOTSTRAP, collect, connect, gate, newQueue, range, rest, URL, useBroker } from './support/broker.js';
+import { slow } from './support/marks.js';
 import { eventually, Process, run } from './support/processes.js';
 import { pass, startProxy } from './support/proxy.js';
 
@@ -110,7 +111,7 @@ describe('a client', { concurrency: 4 }, () => {
     assert.equal((await small).created, true);
   });
 
-  test('enqueues more jobs and bytes than a request holds, and reports each failure', async (t) => {
+  slow('enqueues more jobs and bytes than a request holds, and reports each failure', async (t) => {
     const queue = await newQueue(t);
     const jobs = await queue.enqueueMany(range(10_000).map((n) => ({ type: 'a', id: `${n}` })));
     assert.deepEqual(
@@ -144,7 +145,7 @@ describe('a client', { concurrency: 4 }, () => {
     assert.equal((await queue.counts()).pending, 2);
   });
 
-  test('leaves a broker that hangs, and stays with the next one', async (t) => {
+  slow('leaves a broker that hangs, and stays with the next one', async (t) => {
     let hung = 0;
     const queue = await newQueue(t, {}, { urls: [await startProxy(t, () => hung++), URL] });
     await queue.enqueue('a');
@@ -213,7 +214,7 @@ describe('a client', { concurrency: 4 }, () => {
     assert.equal(status.dueAt, undefined);
   });
 
-  test('waits for many results over few connections', async (t) => {
+  slow('waits for many results over few connections', async (t) => {
     const sockets = new Set<unknown>();
     const urls = await startProxy(t, (exchange) => {
       sockets.add(exchange.response.socket);
@@ -288,7 +289,7 @@ describe('a client', { concurrency: 4 }, () => {
     });
   });
 
-  test('exchanges jobs with the CLI in both directions', async (t) => {
+  slow('exchanges jobs with the CLI in both directions', async (t) => {
     const queue = await newQueue(t);
     const jobs = (args: string[], input?: string) =>
       run('bin/gq', ['jobs', ...args, '--queue', queue.name], BOOTSTRAP, input);

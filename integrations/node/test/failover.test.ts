@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { test } from 'node:test';
 import { collect, connect, range, rest } from './support/broker.js';
+import { slow } from './support/marks.js';
 import { eventually, PORT_OFFSET, run, spawnWorker } from './support/processes.js';
 
 const urlOf = (node: number) => `http://127.0.0.1:${8080 + node + PORT_OFFSET}`;
 
-test('every acknowledged job ends with its result while a leader and a worker are killed', async (t) => {
+slow('every acknowledged job ends with its result while a leader and a worker are killed', async (t) => {
   await run('scripts/start-cluster.sh', ['--dir', 'cluster', '--port-offset', `${PORT_OFFSET}`]);
   const pids = [1, 2, 3].map((node) => Number.parseInt(readFileSync(`cluster/run/broker${node}.pid`, 'utf8'), 10));
   try {

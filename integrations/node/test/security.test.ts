@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { connect, URL } from './support/broker.js';
 import { Process } from './support/processes.js';
-import { admin, CA, startSecuredBroker, urls } from './support/secured.js';
+import { admin, allowJobs, CA, startSecuredBroker, urls } from './support/secured.js';
 
 describe('an enforced broker with TLS', () => {
   let broker: Process;
@@ -13,11 +13,10 @@ describe('an enforced broker with TLS', () => {
   before(async () => {
     broker = await startSecuredBroker();
     ca = readFileSync(CA);
-    await Promise.all([admin('create-user shop --certificate'), admin('create-queue mails --jobs --partitions 2')]);
-    [token] = await Promise.all([
-      admin('create-token shop'),
-      admin('grant shop --operation read --operation write --topic mails --queue mails'),
-    ]);
+    await admin('POST', '/users', { name: 'shop', certificate_login: true });
+    await admin('PUT', '/queues/mails', { jobs: true, partitions: 2 });
+    await allowJobs('User:shop', 'mails');
+    token = String((await admin('POST', '/tokens', { owner: 'shop' })).token);
   });
   after(() => broker.kill('SIGTERM'));
 

@@ -4,9 +4,10 @@ import { after, before, describe, type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import { clientCredentialsGrant, Queue, type QueueOptions } from 'gq-jobs';
 import { connect, gate, range } from './support/broker.js';
+import { slow } from './support/marks.js';
 import { eventually, Process } from './support/processes.js';
 import { ISSUER, jwt, PUBLIC_KEYS, SECRET, startProvider } from './support/provider.js';
-import { admin, CA, startSecuredBroker, urls } from './support/secured.js';
+import { admin, allowJobs, CA, startSecuredBroker, urls } from './support/secured.js';
 
 const REJECTION: [number, string] = [401, '{"error": "invalid_client"}'];
 
@@ -21,10 +22,9 @@ describe('token sources, on a broker that allows no clock skew', () => {
 
   before(async () => {
     broker = await startSecuredBroker();
-    writeFileSync('provider.json', PUBLIC_KEYS);
-    await admin(`set-issuer corp --url ${ISSUER} --audience gq --clock-skew 0 --keys-file provider.json`);
-    await admin('create-queue mails --jobs --partitions 1 --lease 10m');
-    await admin('grant User:corp:shop --operation read,write --topic mails --queue mails');
+    await admin('PUT', '/issuers/corp', { url: ISSUER, audiences: ['gq'], clock_skew_ms: 0, keys: PUBLIC_KEYS });
+    await admin('PUT', '/queues/mails', { jobs: true, partitions: 1, settings: { lease_ms: 600_000 } });
+    await allowJobs('User:corp:shop', 'mails');
   });
   after(() => broker.kill('SIGTERM'));
 
@@ -36,7 +36,7 @@ describe('token sources, on a broker that allows no clock skew', () => {
     assert.deepEqual(provider.requests, [{ grant_type: 'client_credentials', scope: 'gq jobs' }]);
   });
 
-  test('an idle queue refreshes after 70 to 85 percent of the lifetime', async (t) => {
+  slow('an idle queue refreshes after 70 to 85 percent of the lifetime', async (t) => {
     const timers = t.mock.method(globalThis, 'setTimeout');
     // With iat in the future, the lifetime does not depend on how long the test takes.
     const token = () => jwt(2_000, { iat: Math.floor(Date.now() / 1_000) + 1_000 });
@@ -82,7 +82,7 @@ describe('token sources, on a broker that allows no clock skew', () => {
   });
 
   for (const response of [[503, ''] as [number, string], REJECTION]) {
-    test(`a worker outlasts the status ${response[0]} for longer than its token`, async (t) => {
+    slow(`a worker outlasts the status ${response[0]} for longer than its token`, async (t) => {
       const provider = await startProvider(t, 3);
       const queue = open(t, { token: provider.grant() });
       const producer = open(t, { token: jwt() });

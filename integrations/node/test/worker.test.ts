@@ -5,6 +5,7 @@ import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { JobCancelledError, JobFailedError, ResultDroppedError, RetryError, TimeoutError } from 'gq-jobs';
 import { collect, gate, newQueue, range, rest, URL, useBroker } from './support/broker.js';
+import { slow, timing } from './support/marks.js';
 import { eventually, spawnWorker } from './support/processes.js';
 import { pass, startProxy } from './support/proxy.js';
 
@@ -17,6 +18,24 @@ async function leaseAndCrash(queue: string): Promise<void> {
 
 describe('a worker', { concurrency: 4 }, () => {
   useBroker();
+
+  // It waits five seconds for the exit, so it starts first.
+  test('finishes its running job on SIGTERM, and exits despite an open socket', async (t) => {
+    const queue = await newQueue(t);
+    const [running, waiting] = await queue.enqueueMany(
+      range(2).map(() => ({ type: 'untilFile', payload: queue.name })),
+    );
+    const worker = spawnWorker(URL, queue.name, { listens: true });
+    t.after(() => worker.kill());
+    await worker.printed('started');
+    const exited = worker.kill('SIGTERM');
+    await worker.printed('is finishing');
+    writeFileSync(queue.name, '');
+    assert.equal(await exited, 0);
+    assert.match(worker.stdout, /stopped/);
+    assert.equal((await running?.status())?.result, 'finished');
+    assert.equal((await waiting?.status())?.state, 'pending');
+  });
 
   test('receives only its types and tags, with the fields of the job', async (t) => {
     const queue = await newQueue(t);
@@ -49,7 +68,7 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.equal(most, 5);
   });
 
-  test('leases and settles short jobs in bulk, and runs each once', async (t) => {
+  slow('leases and settles short jobs in bulk, and runs each once', async (t) => {
     let requests = 0;
     const urls = await startProxy(t, (exchange) => {
       if (/leases|settlements/.test(exchange.path)) requests++;
@@ -67,7 +86,7 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.ok(requests < 2_000, `${requests} requests`);
   });
 
-  test('releases prefetched jobs behind a slow one, and does not start a cancelled one', async (t) => {
+  timing('releases prefetched jobs behind a slow one, and does not start a cancelled one', async (t) => {
     const queue = await newQueue(t);
     const jobs = await queue.enqueueMany(range(100).map((payload) => ({ type: 'a', payload })));
     const [blocked, finish] = [gate(), gate()];
@@ -161,7 +180,7 @@ describe('a worker', { concurrency: 4 }, () => {
     await assert.rejects((await queue.enqueue('block', 1, { maxAttempts: 1, timeoutMs: 10 })).result(), / 10 ms/);
   });
 
-  test('renews leases, reports progress and aborts a cancelled job', async (t) => {
+  timing('renews leases, reports progress and aborts a cancelled job', async (t) => {
     const queue = await newQueue(t, { lease_ms: 3_000 });
     const reasons: unknown[] = [];
     queue.work({
@@ -181,7 +200,7 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.equal((await job.status())?.state, 'cancelled');
   });
 
-  test('keeps a lease while its broker hangs', async (t) => {
+  timing('keeps a lease while its broker hangs', async (t) => {
     let hangs = false;
     const proxy = await startProxy(t, (exchange) => hangs || pass(exchange));
     const queue = await newQueue(t, { lease_ms: 6_000 }, { urls: [proxy, URL] });
@@ -195,7 +214,7 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.equal(await job.result(), 1);
   });
 
-  test('does not start a job whose lease expired on the way', async (t) => {
+  timing('does not start a job whose lease expired on the way', async (t) => {
     let delays = true;
     const urls = await startProxy(t, async ({ path, forward }) => {
       const respond = await forward();
@@ -234,7 +253,7 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.deepEqual([status?.state, status?.attempts], ['pending', 0]);
   });
 
-  test('runs one suspect at a time', async (t) => {
+  timing('runs one suspect at a time', async (t) => {
     const queue = await newQueue(t, { lease_ms: 2_000 });
     const jobs = await queue.enqueueMany([1_500, 10, 10].map((payload) => ({ type: 'suspect', payload })));
     await leaseAndCrash(queue.name);
@@ -243,7 +262,7 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.deepEqual(await Promise.all(jobs.map((job) => job.result())), [1, 1, 1]);
   });
 
-  test('runs a suspect alone on its last attempt', async (t) => {
+  timing('runs a suspect alone on its last attempt', async (t) => {
     const queue = await newQueue(t, { lease_ms: 3_000 });
     const suspects = await queue.enqueueMany(range(2).map(() => ({ type: 'suspect', maxAttempts: 1 })));
     await leaseAndCrash(queue.name);
@@ -270,7 +289,7 @@ describe('a worker', { concurrency: 4 }, () => {
     for (const job of suspects) assert.deepEqual(await job.result(), [1, 1]);
   });
 
-  test('abandons at most 1,000 hung handlers, and recovers when they return', async (t) => {
+  slow('abandons at most 1,000 hung handlers, and recovers when they return', async (t) => {
     const queue = await newQueue(t);
     await queue.enqueueMany(range(1_600).map(() => ({ type: 'hang', maxAttempts: 1 })));
     const finish = gate();
@@ -285,7 +304,7 @@ describe('a worker', { concurrency: 4 }, () => {
     });
   });
 
-  test('buries a job that crashes its workers, and completes the others', async (t) => {
+  slow('buries a job that crashes its workers, and completes the others', async (t) => {
     const queue = await newQueue(t, { lease_ms: 2_000, max_attempts: 2 });
     const jobs = await queue.enqueueMany(
       range(5).map((payload) => ({ type: payload === 2 ? 'crash' : 'double', payload })),
@@ -300,24 +319,7 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.deepEqual(await Promise.all(jobs.map((job) => job.result().catch(() => 'dead'))), [0, 2, 'dead', 6, 8]);
   });
 
-  test('finishes its running job on SIGTERM, and exits despite an open socket', async (t) => {
-    const queue = await newQueue(t);
-    const [running, waiting] = await queue.enqueueMany(
-      range(2).map(() => ({ type: 'untilFile', payload: queue.name })),
-    );
-    const worker = spawnWorker(URL, queue.name, { listens: true });
-    t.after(() => worker.kill());
-    await worker.printed('started');
-    const exited = worker.kill('SIGTERM');
-    await worker.printed('is finishing');
-    writeFileSync(queue.name, '');
-    assert.equal(await exited, 0);
-    assert.match(worker.stdout, /stopped/);
-    assert.equal((await running?.status())?.result, 'finished');
-    assert.equal((await waiting?.status())?.state, 'pending');
-  });
-
-  test('releases a job that exceeds the drain timeout, and exits on a second signal', async (t) => {
+  slow('releases a job that exceeds the drain timeout, and exits on a second signal', async (t) => {
     const queue = await newQueue(t);
     const job = await queue.enqueue('untilFile', 'missing');
     const hurried = spawnWorker(URL, queue.name, { drainTimeoutMs: 100 });

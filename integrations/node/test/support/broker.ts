@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync } from 'node:fs';
 import { after, before, type TestContext } from 'node:test';
 import { type AnyJobs, Queue, type QueueOptions } from 'gq-jobs';
 import { HOME, PORT_OFFSET, Process } from './processes.js';
@@ -8,7 +9,8 @@ export const BOOTSTRAP = { GQ_BOOTSTRAP: `127.0.0.1:${9092 + PORT_OFFSET}` };
 
 export async function startBroker(settings: string[] = []): Promise<Process> {
   const flags = settings.flatMap((setting) => ['--set', setting]);
-  const broker = new Process(`${HOME}/bin/gq`, ['dev', '--ephemeral', '--port-offset', `${PORT_OFFSET}`, ...flags]);
+  const dir = mkdtempSync('broker-');
+  const broker = new Process(`${HOME}/bin/gq`, ['dev', '--dir', dir, '--port-offset', `${PORT_OFFSET}`, ...flags]);
   const failed = broker.exited.then(() => assert.fail(`The broker has exited: ${broker.stdout}${broker.stderr}`));
   await Promise.race([broker.printed('/console/'), failed]);
   return broker;
