@@ -18,7 +18,7 @@ After a failure, it keeps the brokers' logs and names their folder.
 U
 }
 
-offset=5000 python= short=false
+offset=5000 short=false python=
 while [ $# -gt 0 ]; do
   case $1 in
     --short) short=true; shift ;;
