@@ -3,7 +3,7 @@
 set -euo pipefail
 
 missing=() apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq)
-for tool in buildah:buildah chromium:chromium ip:iproute2 jq:jq kcat:kcat runc:runc shellcheck:shellcheck unzip:unzip; do # command:package
+for tool in adduser buildah chromium curl ip:iproute2 jq kcat openssl ps:procps python3 runc shellcheck unzip; do # command[:package]
   command -v "${tool%:*}" > /dev/null || missing+=("${tool#*:}")
 done
 [ ${#missing[@]} -gt 0 ] || ! command -v promtool > /dev/null || exit 0 # downloading promtool needs the package lists too

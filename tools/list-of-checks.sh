@@ -18,6 +18,7 @@
 # only stale files are compiled, and the archives, which have no tests, are left alone.
 again='-Dmaven.test.failure.ignore -Dmaven.compiler.useIncrementalCompilation=false -pl !dist'
 failed_tests='^\[ERROR\] (Tests run:|.*individual test results)'
+chaos='. tools/lib.sh && claim_offset && scripts/chaos.sh --port-offset "$OFFSET" --seed 1 --out "$CHECK_DIR/cells"'
 unavailable_cells='^\|.*unavailable'
 
 check tools .ci/install-tools.sh ci=full
@@ -28,22 +29,23 @@ check slow "mvn -B verify -Pslow $again" ci=full fails="$failed_tests"
 check static tools/lint.sh ci=full beside=next
 check seeds 'mvn -B test -Pseeds -pl tests/simulation -am -Dmaven.test.failure.ignore' ci=full fails="$failed_tests" beside=next
 check alerts 'tests/monitoring/check.sh --install' ci=full needs=jq beside=next
+check prepare 'tests/kubernetes/check.sh --prepare && tests/upgrade/check.sh --prepare' ci=full needs=micromamba beside=next
 # The mark tells chaos.sh that it need not build again.
 check brokers "mvn -B -T1 verify -Pbrokers $again && touch tests/chaos/target/built" ci=full fails="$failed_tests"
 
 check build 'mvn -B -q -DskipTests package' role=build
 check tour tests/manual/check-tour.sh ci=short short=--short limit=900
-check faults 'scripts/chaos.sh --matrix short --seed 1 --out "$CHECK_DIR/cells"' ci=full limit=1500 logs=target/chaos shows="$unavailable_cells"
+check faults "$chaos --matrix short" ci=full limit=1500 logs=target/chaos shows="$unavailable_cells"
+check python integrations/python/check.sh ci=short short=--short limit=900 needs=micromamba,openssl
+check node integrations/node/check.sh ci=short short=--short limit=900 needs=npm,openssl
+check console tests/console/check.sh ci=short short=--short limit=1800 needs="npm,curl,openssl,${CHROMIUM:-chromium}"
+check packages 'scripts/package.sh --check' ci=short short=--short unable=3
+check kubernetes tests/kubernetes/check.sh ci=short short=--short limit=7200 needs=micromamba,curl,jq,openssl,python3
+check upgrade 'tests/upgrade/check.sh --kill' ci=short short=--short
 
 check tutorials tests/manual/check-tutorials.sh limit=900 needs=curl,jq,kcat,openssl
 check runbook tests/manual/check-runbook.sh limit=900
-check python integrations/python/check.sh limit=900 needs=micromamba,openssl
-check node integrations/node/check.sh limit=900 needs=npm
 check spring integrations/spring-boot/check.sh limit=900
-check console tests/console/check.sh limit=900 needs="npm,${CHROMIUM:-chromium}"
-check packages 'scripts/package.sh --check' short=--short unable=3
-check kubernetes tests/kubernetes/check.sh short=--short limit=7200 needs=micromamba,curl,jq,openssl,python3
-check upgrade 'tests/upgrade/check.sh --kill' short=--short
 check security tests/security/check.sh short=--short needs=curl,jq,kcat,openssl
 check oidc tests/oidc/check.sh short=--short needs=micromamba,npm,curl,jq,openssl
 check backup tests/backup/check.sh short=--short needs=micromamba,jq
@@ -63,4 +65,4 @@ for class in $long_classes; do
 done
 
 # The soak test is one of these cells.
-check faults-long 'scripts/chaos.sh --matrix long --seed 1 --out "$CHECK_DIR/cells"' short=none limit=43200 logs=target/chaos shows="$unavailable_cells"
+check faults-long "$chaos --matrix long" short=none limit=43200 logs=target/chaos shows="$unavailable_cells"
