@@ -1,5 +1,9 @@
 package io.gq.it.cluster;
 
+import java.time.Duration;
+import io.gq.client.consumer.OffsetReset;
+import io.gq.client.consumer.Consumer;
+import io.gq.client.GqClient;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,12 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The broker's classes, loaded and verified once for all brokers under test: each then needs about half the processor time until it is ready. The
- * first start of a broker makes the archive, with a cluster of one that lives for a moment.
+ * first start of a broker makes the archive, with a short-lived cluster of three, because a single broker loads nothing that
+ * founding, elections and replication need.
  */
 final class ClassArchive {
 
     /** System property: a directory where processes that test the same build find each other's archive. */
     private static final String SHARED = "gq.it.archives";
+
+    private static final String TOPIC = "classes";
 
     private static @Nullable List<String> options;
 
@@ -90,16 +97,28 @@ final class ClassArchive {
         try (ClusterFixture cluster = ClusterFixture.named("classes")
                 .profile(Profile.PROCESSES)
                 .dir(dir.resolve("cluster"))
-                .nodes(1)
-                .set("topics.replicas", "1")
+                .kafka()
+                .set("groups.shards", "3")
                 .build()) {
             cluster.node(1).jvmOption("-XX:ArchiveClassesAtExit=" + archive);
             cluster.startAll();
-            Topics topics = new Topics(cluster);
-            topics.create("classes", 1, 1);
-            topics.append("classes", 0, Topics.bytes("loads what a produce call needs"));
+            train(cluster);
             cluster.node(1).terminate();
         }
         return archive;
+    }
+
+    /** With three partitions and three shards, each broker is both a leader and a follower. */
+    private static void train(ClusterFixture cluster) {
+        Topics topics = new Topics(cluster);
+        topics.create(TOPIC, 3, 3);
+        try (GqClient client = cluster.connect();
+                Consumer member = client.consumer().start(OffsetReset.EARLIEST).build()) {
+            member.subscribe(TOPIC, List.of(TOPIC));
+            for (int partition = 0; partition < 3; partition++) {
+                topics.append(TOPIC, partition, Topics.bytes("v"));
+            }
+            member.poll(Duration.ofMinutes(1));
+        }
     }
 }

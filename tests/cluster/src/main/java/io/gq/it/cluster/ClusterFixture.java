@@ -262,7 +262,7 @@ public final class ClusterFixture implements AutoCloseable {
         await("all brokers ready at once")
                 .atMost(HEALTHY_TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(200))
+                .pollInterval(FixtureBroker.POLL)
                 .until(() -> brokers().stream().allMatch(FixtureBroker::ready));
     }
 

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FixtureBroker implements AutoCloseable {
 
+    static final Duration POLL = Duration.ofMillis(25);
+
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(45);
     private static final HttpClient HTTP =
@@ -239,7 +241,7 @@ public final class FixtureBroker implements AutoCloseable {
             await("broker " + node + " ready")
                     .atMost(READY_TIMEOUT)
                     .pollDelay(Duration.ZERO)
-                    .pollInterval(Duration.ofMillis(100))
+                    .pollInterval(POLL)
                     .until(() -> {
                         if (!alive()) {
                             fail("broker %d ended with %d:%n%s", node, awaitExit(), outputTail(80));
@@ -267,7 +269,7 @@ public final class FixtureBroker implements AutoCloseable {
         await("broker " + node + " listens")
                 .atMost(READY_TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(100))
+                .pollInterval(POLL)
                 .until(() -> {
                     if (!alive()) {
                         fail("broker %d ended with %d:%n%s", node, awaitExit(), outputTail(80));
