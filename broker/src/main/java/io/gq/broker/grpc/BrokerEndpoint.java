@@ -200,7 +200,12 @@ public final class BrokerEndpoint implements BindableService {
                 Connection connection = Connection.current();
                 CompletableFuture<ClusterService.Metadata> metadata = confirmedIfAbsent(() -> services.cluster()
                         .metadata(connection.principal(), connection.listener(), request.getTopicsList()));
-                Answers.answer(out, () -> metadata, Responses::metadata);
+                Answers.answer(
+                        out,
+                        () -> metadata,
+                        found -> Responses.metadata(found).toBuilder()
+                                .setAbsenceConfirmed(true)
+                                .build());
             });
         }
 

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the client knows of the cluster, kept fresh: asked for again when somebody found it wrong, and by age. However many ask,
  * one request is under way, and two follow each other no faster than a backoff allows, and more slowly while brokers tell of new leaders
- * by themselves. {@link #view} may be called from any thread; everything else runs on the client's loop.
+ * by themselves. Only the first request for a {@link #topicNow} is never delayed, because it is no retry.
+ * {@link #view} may be called from any thread; everything else runs on the client's loop.
  */
 public final class MetadataCache {
 
@@ -39,7 +40,7 @@ public final class MetadataCache {
     private static final Duration PAUSE_MAX = Duration.ofMillis(100);
     /** Where brokers tell of new leaders anyway: many clients that lost one at once would keep the others busy. */
     private static final Duration TOLD_PAUSE = Duration.ofMillis(500);
-    /** A topic just made may be unknown to some brokers for so long. */
+    /** How long a topic may take to appear: at a broker before 0.5.0, or for a client that starts while it is being created. */
     private static final Duration UNKNOWN_TOPIC_GRACE = Duration.ofMillis(400);
 
     private final ClientConfig config;
@@ -196,11 +197,16 @@ public final class MetadataCache {
 
     private void schedule(boolean hurry) {
         Cancellable later = scheduled;
-        if (underWay != null || (later != null && (hurried || !hurry))) {
+        boolean lookup = waiters.stream().anyMatch(Waiter::needsFirstRequest);
+        if (underWay != null || (later != null && !lookup && (hurried || !hurry))) {
             return;
         }
         if (later != null) {
             later.cancel();
+        }
+        if (lookup) {
+            refresh();
+            return;
         }
         hurried = hurry;
         long pause = hurry ? backoff.nextNanos() : TOLD_PAUSE.toNanos();
@@ -351,6 +357,10 @@ public final class MetadataCache {
             this.now = now;
         }
 
+        boolean needsFirstRequest() {
+            return now && since - lastStart > 0;
+        }
+
         boolean settled(ClusterView known, @Nullable MetadataResponse answer) {
             if (now && !askedAfter(since)) {
                 return false;
@@ -362,17 +372,17 @@ public final class MetadataCache {
                 answer.getTopicsList().stream()
                         .filter(t -> t.getName().equals(name) && t.hasError())
                         .findFirst()
-                        .ifPresent(t -> denied(t.getError()));
+                        .ifPresent(t -> denied(t.getError(), answer.getAbsenceConfirmed()));
             }
             return topic.isDone();
         }
 
-        private void denied(Error error) {
+        private void denied(Error error, boolean confirmed) {
             last = Errors.fromWire(error);
             denials++;
             boolean lasting = nanoTime.getAsLong() - since > UNKNOWN_TOPIC_GRACE.toNanos() && denials >= 2;
             boolean hopeless = !last.retriable() && last.code().kind() != ErrorCode.Kind.NOT_FOUND;
-            if (hopeless || (lasting && !last.retriable())) {
+            if (hopeless || ((lasting || (now && confirmed)) && !last.retriable())) {
                 tracked.remove(name);
                 topic.completeExceptionally(last);
             }

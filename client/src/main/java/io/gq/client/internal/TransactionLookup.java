@@ -26,7 +26,7 @@ public final class TransactionLookup {
                 .build();
         try {
             int shards = Futures.join(
-                            runtime.metadata().topic(CoordinatorTopic.NAME, timeout), "metadata of the coordinators")
+                            runtime.metadata().topicNow(CoordinatorTopic.NAME, timeout), "metadata of the coordinators")
                     .partitions()
                     .size();
             return new LeaderCalls(runtime, CoordinatorTopic.NAME, timeout)

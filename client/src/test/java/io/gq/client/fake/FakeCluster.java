@@ -47,6 +47,7 @@ public final class FakeCluster implements AutoCloseable {
     private int producerIds;
     private long imageVersion = 1;
     private boolean tellsOfTopics = true;
+    private boolean confirmsAbsence = true;
     private int replicasDefault;
     private int listingsBeforeLeaders;
     int featureLevel = 1;
@@ -352,11 +353,17 @@ public final class FakeCluster implements AutoCloseable {
         notifyAll();
     }
 
+    /** Reports unknown topics as brokers before 0.5.0 do. */
+    public synchronized void confirmNoAbsence() {
+        confirmsAbsence = false;
+    }
+
     synchronized MetadataResponse metadata(Collection<String> names) {
         MetadataResponse.Builder answer = MetadataResponse.newBuilder()
                 .setClusterId(clusterId)
                 .setControllerId(1)
-                .setImageVersion(imageVersion);
+                .setImageVersion(imageVersion)
+                .setAbsenceConfirmed(confirmsAbsence);
         brokers.values().forEach(b -> answer.addBrokers(info(b)));
         for (String name : names.isEmpty() ? topics.keySet() : names) {
             FakeTopic topic = topics.get(name);

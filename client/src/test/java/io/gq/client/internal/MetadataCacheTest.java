@@ -1,0 +1,79 @@
+package io.gq.client.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.client.BrokerAddress;
+import io.gq.client.ClientConfig;
+import io.gq.client.fake.FakeCluster;
+import io.gq.core.ErrorCode;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class MetadataCacheTest {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final FakeCluster cluster = FakeCluster.start(1);
+    private final ClientRuntime client = new ClientRuntime(
+            ClientConfig.of(BrokerAddress.parseList(cluster.bootstrap())),
+            new ClientRuntime.Outside(
+                    InstantSource.system(),
+                    System::nanoTime,
+                    new Random(),
+                    name -> task -> new Thread(task, name),
+                    LockSupport::parkNanos));
+    private final MetadataCache metadata = client.metadata();
+
+    @AfterEach
+    void close() {
+        client.close();
+        cluster.close();
+    }
+
+    @Test
+    void shouldAcceptAConfirmedAbsenceAfterOneRequest() {
+        assertUnknown(metadata.topicNow("none", TIMEOUT));
+
+        assertThat(metadata.refreshes()).isOne();
+    }
+
+    @Test
+    void shouldRepeatTheRequestIfTheAbsenceIsNotConfirmed() {
+        cluster.confirmNoAbsence();
+
+        assertUnknown(metadata.topicNow("none", TIMEOUT));
+
+        assertThat(metadata.refreshes()).isGreaterThan(1);
+    }
+
+    @Test
+    void shouldWaitForATopicThatAProducerOrConsumerNeeds() {
+        assertUnknown(metadata.topic("none", TIMEOUT));
+
+        assertThat(metadata.refreshes()).isGreaterThan(1);
+    }
+
+    /** With a backoff between them, these lookups take more than 15 s. */
+    @Test
+    void shouldNotBackOffBetweenLookupsThatSucceed() {
+        cluster.createTopic("t", 1);
+        metadata.topicNow("t", TIMEOUT).join();
+        long start = System.nanoTime();
+
+        for (int i = 0; i < 220; i++) {
+            metadata.topicNow("t", TIMEOUT).join();
+        }
+
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
+    }
+
+    private static void assertUnknown(CompletableFuture<?> lookup) {
+        assertThatThrownBy(lookup::join).cause().hasFieldOrPropertyWithValue("code", ErrorCode.UNKNOWN_TOPIC);
+    }
+}
