@@ -3,6 +3,7 @@ package io.gq.broker;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.node.BrokerRuntime;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -10,14 +11,19 @@ import org.jspecify.annotations.Nullable;
 public final class MovableBroker {
 
     private final BrokerRuns runs;
-    private volatile @Nullable MovableTime time;
+    private volatile @Nullable Started started;
 
-    public MovableBroker(BrokerConfig config) {
+    private record Started(Broker broker, MovableTime time) {}
+
+    /** @param clockOffset is added to the machine's time */
+    public MovableBroker(BrokerConfig config, Duration clockOffset) {
         runs = new BrokerRuns(() -> {
             BrokerRuntime real = BrokerRuntime.create(config);
-            MovableTime movable = new MovableTime(real.clock(), real.nanoClock(), real.scheduler());
-            time = movable;
-            return new Broker(real.withTime(movable::instant, movable::nanoTime, movable));
+            MovableTime time = new MovableTime(
+                    InstantSource.offset(real.clock(), clockOffset), real.nanoClock(), real.scheduler());
+            Broker broker = new Broker(real.withTime(time::instant, time::nanoTime, time));
+            started = new Started(broker, time);
+            return broker;
         });
     }
 
@@ -31,6 +37,14 @@ public final class MovableBroker {
     }
 
     public void advance(Duration by) {
-        Objects.requireNonNull(time, "the broker has not started").advance(by);
+        started().time().advance(by);
+    }
+
+    public Broker broker() {
+        return started().broker();
+    }
+
+    private Started started() {
+        return Objects.requireNonNull(started, "the broker has not started");
     }
 }

@@ -1,9 +1,8 @@
 package io.gq.it.cluster;
 
-import java.time.Duration;
-import io.gq.client.consumer.OffsetReset;
-import io.gq.client.consumer.Consumer;
 import io.gq.client.GqClient;
+import io.gq.client.consumer.Consumer;
+import io.gq.client.consumer.OffsetReset;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -130,6 +130,12 @@ public final class ClusterFixture implements AutoCloseable {
             return this;
         }
 
+        /** @param assignments {@code key=value} each */
+        public Builder set(List<String> assignments) {
+            assignments.stream().map(assignment -> assignment.split("=", 2)).forEach(parts -> set(parts[0], parts[1]));
+            return this;
+        }
+
         /** Makes the cluster, without starting a broker. */
         public ClusterFixture build() {
             Path dir = this.dir == null ? Path.of("target", "clusters", name).toAbsolutePath() : this.dir;
@@ -161,15 +167,19 @@ public final class ClusterFixture implements AutoCloseable {
 
         /** Makes the cluster, starts all brokers and waits until they are ready. */
         public ClusterFixture start() {
-            ClusterFixture cluster = build();
-            try {
-                cluster.startAll();
-                return cluster;
-            } catch (RuntimeException | Error e) {
-                e.addSuppressed(new AssertionError(cluster.outputs(60)));
-                cluster.close();
-                throw e;
-            }
+            return build().started();
+        }
+    }
+
+    /** Starts all brokers of a new cluster, and closes it if they do not become ready. */
+    public ClusterFixture started() {
+        try {
+            startAll();
+            return this;
+        } catch (RuntimeException | Error e) {
+            e.addSuppressed(new AssertionError(outputs(60)));
+            close();
+            throw e;
         }
     }
 

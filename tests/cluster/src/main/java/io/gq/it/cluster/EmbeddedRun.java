@@ -25,9 +25,9 @@ final class EmbeddedRun implements BrokerRun {
     private CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
 
     /** @param settings {@code key=value} each */
-    EmbeddedRun(List<String> settings, Path output) {
+    EmbeddedRun(List<String> settings, Duration clockOffset, Path output) {
         BrokerFlags flags = new BrokerFlags(Optional.empty(), Optional.empty(), Optional.empty(), settings);
-        broker = new MovableBroker(ConfigLoader.load(flags, Map.of()).config());
+        broker = new MovableBroker(ConfigLoader.load(flags, Map.of()).config(), clockOffset);
         log = new EmbeddedLog(output);
         log.startThread(this::run);
     }
@@ -44,8 +44,8 @@ final class EmbeddedRun implements BrokerRun {
         }
     }
 
-    void advance(Duration by) {
-        broker.advance(by);
+    MovableBroker broker() {
+        return broker;
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.gq.it.cluster;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.broker.Broker;
+import io.gq.broker.MovableBroker;
 import io.gq.client.ClientTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +50,7 @@ public final class FixtureBroker implements AutoCloseable {
     private final Map<String, String> properties = new TreeMap<>();
     private final List<String> options = new ArrayList<>();
     private List<String> launcher = List.of();
+    private Duration clockOffset = Duration.ZERO;
 
     private final AtomicInteger starts = new AtomicInteger();
     private @Nullable ClientTls peerTls;
@@ -139,6 +143,14 @@ public final class FixtureBroker implements AutoCloseable {
         property("gq.boot_id_file", file.toString());
     }
 
+    /** From the next start on, the broker's clock runs as if it were this time now. It needs {@link Profile#EMBEDDED}. */
+    public void setClock(Instant now) {
+        if (!embedded) {
+            throw needsThisJvm();
+        }
+        clockOffset = Duration.between(Instant.now(), now);
+    }
+
     /** Starts the broker and returns at once. */
     public synchronized void start() {
         if (retired) {
@@ -160,7 +172,7 @@ public final class FixtureBroker implements AutoCloseable {
         if (!launcher.isEmpty() || !jvmOptions().isEmpty()) {
             throw needsProcess();
         }
-        return new EmbeddedRun(allSettings(), outputFile());
+        return new EmbeddedRun(allSettings(), clockOffset, outputFile());
     }
 
     private List<String> jvmOptions() {
@@ -219,11 +231,15 @@ public final class FixtureBroker implements AutoCloseable {
         process().signal("CONT");
     }
 
-    void advance(Duration by) {
-        if (!(started() instanceof EmbeddedRun inThisJvm)) {
-            throw new IllegalStateException("Only the brokers of Profile.EMBEDDED have a clock that can be advanced.");
-        }
-        inThisJvm.advance(by);
+    /** Moves this broker's clock in one leap, which a restart keeps. Several brokers need {@link ClusterFixture#advance} to stay in contact. */
+    public void advance(Duration by) {
+        movable().advance(by);
+        clockOffset = clockOffset.plus(by);
+    }
+
+    /** Returns the running broker itself, for tests of what no listener offers. It needs {@link Profile#EMBEDDED}. */
+    public Broker internals() {
+        return movable().broker();
     }
 
     /** Waits for a broker that ends by itself, and returns its exit code. */
@@ -345,6 +361,17 @@ public final class FixtureBroker implements AutoCloseable {
         return process;
     }
 
+    private MovableBroker movable() {
+        if (!(started() instanceof EmbeddedRun inThisJvm)) {
+            throw needsThisJvm();
+        }
+        return inThisJvm.broker();
+    }
+
+    private IllegalStateException needsThisJvm() {
+        return new IllegalStateException("Broker " + node + " is a process. Use Profile.EMBEDDED.");
+    }
+
     private IllegalStateException needsProcess() {
         return new IllegalStateException(
                 "Broker " + node + " runs in the test's JVM. Use Profile.PROCESSES or Profile.SHIPPED.");
@@ -363,6 +390,7 @@ public final class FixtureBroker implements AutoCloseable {
         }
     }
 
+    /** Kills a process, or stops a broker in this JVM gracefully. It can be started again. */
     @Override
     public void close() {
         if (alive()) {

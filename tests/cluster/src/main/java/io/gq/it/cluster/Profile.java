@@ -5,7 +5,7 @@ import java.util.Map;
 
 /** Where a cluster's brokers run, and whether they may change its leaders by themselves. */
 public enum Profile {
-    /** For tests that stop no broker. The brokers run in the test's JVM, on a clock that it can advance, and no partition changes its leader by itself. */
+    /** For tests that need no failover. The brokers run in the test's JVM, on a clock that it can advance, and no partition changes its leader by itself. */
     EMBEDDED,
 
     /** For tests that kill or restart a broker. The others notice its broken connections, but take no slow broker for a dead one. */

@@ -24,7 +24,6 @@ import io.gq.core.service.DryRunNames;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.LoginGrpc;
 import io.gq.proto.v1.ScramRequest;
-import io.gq.testing.Ports;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -221,8 +220,8 @@ class DryRunMethodsTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        httpPort = Ports.free();
-        broker = new LocalBroker(folder, "http.enabled=true", "listeners.http.bind=127.0.0.1:" + httpPort);
+        broker = new LocalBroker(folder);
+        httpPort = broker.node().ports().http();
         connection = Grpc.newChannelBuilder(broker.connection().get(1), InsecureChannelCredentials.create())
                 .build();
         Metadata login = new Metadata();
@@ -437,7 +436,7 @@ class DryRunMethodsTest {
                         ApiKeys.UPDATE_FEATURES);
         try (AdminClient kafka = AdminClient.create(Map.of(
                 "bootstrap.servers",
-                broker.kafkaBootstrap(),
+                broker.node().kafkaAddress(),
                 "security.protocol",
                 "SASL_PLAINTEXT",
                 "sasl.mechanism",

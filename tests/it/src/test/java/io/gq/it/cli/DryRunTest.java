@@ -207,26 +207,30 @@ class DryRunTest {
         SoftAssertions softly = new SoftAssertions();
         try (SecureCluster secure =
                 SecureCluster.start(ClusterFixture.named("dry-run").nodes(1))) {
+            QuickLogin admin = login(secure, SecureCluster.ADMIN, folder);
+            QuickLogin viewer = login(secure, "viewer", folder);
             List<String> setup = List.of(
+                    admin.createToken(),
                     "gq-admin create-topic logs --partitions 1",
                     "gq-admin create-topic spare --partitions 1",
                     "gq-admin create-route copy --from logs --rule 'header:region = eu -> spare'",
                     "gq-admin reset-offsets readers --topic logs --to-earliest --undo-file " + folder.resolve("undo"),
                     "gq jobs enqueue --queue mail --partitions 1 --batch b <<< {\"id\": \"1\", \"delay_ms\": 86400000}",
                     "gq schedule create logs v --name nightly --every 30d",
-                    "gq-admin create-user viewer --password-file " + secure.passwordFile("viewer"),
+                    "gq-admin create-user viewer --password-file " + viewer.passwordFile(),
+                    viewer.createToken(),
                     "gq-admin grant viewer --operation describe --cluster",
                     "gq-admin grant viewer --operation read --topic *",
                     "gq-admin grant viewer --operation describe --group *",
                     "gq-admin grant viewer --operation read --group mail");
             for (String line : setup) {
-                Tool.Run run = LocalBroker.run(line, login(secure, SecureCluster.ADMIN), folder);
+                Tool.Run run = LocalBroker.run(line, admin.optionsFor(line), folder);
                 assertThat(run.exit()).as("%s%n%s", line, run.err()).isZero();
             }
             for (String step : FORBIDDEN.lines().toList()) {
                 String line = step.replace("FOLDER", folder.toString());
                 for (String run : List.of(dry(line), line)) {
-                    softly.assertThat(LocalBroker.run(run, login(secure, "viewer"), folder)
+                    softly.assertThat(LocalBroker.run(run, viewer.optionsFor(run), folder)
                                     .err())
                             .as(run)
                             .contains("UNAUTHORIZED");
@@ -326,16 +330,13 @@ class DryRunTest {
         }
     }
 
-    private static List<String> login(SecureCluster secure, String user) {
-        return List.of(
+    private static QuickLogin login(SecureCluster secure, String user, Path folder) {
+        List<String> connection = List.of(
                 "--bootstrap",
                 secure.cluster().bootstrap(),
                 "--tls-ca",
-                secure.certificates().caFile().toString(),
-                "--login-user",
-                user,
-                "--login-password-file",
-                secure.passwordFile(user).toString());
+                secure.certificates().caFile().toString());
+        return new QuickLogin(connection, user, secure.passwordFile(user), folder.resolve(user + ".token"));
     }
 
     private static String dry(String line) {

@@ -2,7 +2,6 @@ package io.gq.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.broker.EmbeddedBroker;
 import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.client.admin.Admin;
@@ -11,6 +10,8 @@ import io.gq.client.consumer.Consumer;
 import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
 import io.gq.core.TopicPartition;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,9 +19,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/** A broker in this process, and command lines that its superuser runs. */
+/** Runs command lines as the superuser of a cluster with one broker, which it starts and closes. */
 final class LocalBroker implements AutoCloseable {
 
     static final String PASSWORD = "open sesame";
@@ -28,30 +28,56 @@ final class LocalBroker implements AutoCloseable {
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
     private final Path folder;
-    private final EmbeddedBroker broker;
+    private final ClusterFixture cluster;
+    private final String bootstrap;
     private final Path password;
+    private final QuickLogin login;
     private final GqClient client;
     private final Consumer reader;
 
-    LocalBroker(Path folder, String... settings) throws IOException, InterruptedException {
+    LocalBroker(Path folder) throws IOException {
+        this(newCluster(), folder);
+    }
+
+    private LocalBroker(ClusterFixture cluster, Path folder) throws IOException {
+        this(cluster, cluster.bootstrap(), folder);
+    }
+
+    /** @param bootstrap the address that the broker advertises */
+    LocalBroker(ClusterFixture cluster, String bootstrap, Path folder) throws IOException {
+        this.cluster = cluster;
+        this.bootstrap = bootstrap;
         this.folder = folder;
         password = Files.writeString(folder.resolve("admin.password"), PASSWORD + "\n");
-        broker = EmbeddedBroker.start(
-                folder.resolve("broker"),
-                Stream.concat(Stream.of("groups.shards=1", "storage.disk_reserve_bytes=16MB"), Stream.of(settings))
-                        .toList());
-        Tool.Run created = anonymous("gq-admin create-user admin --superuser --password-file " + password);
-        assertThat(created.exit()).as(created.err()).isZero();
-        client = GqClient.builder().bootstrap(broker.bootstrap()).build();
+        login = new QuickLogin(List.of("--bootstrap", bootstrap), "admin", password, folder.resolve("admin.token"));
+        try {
+            cluster.startAll();
+            Tool.Run created = anonymous("gq-admin create-user admin --superuser --password-file " + password);
+            assertThat(created.exit()).as(created.err()).isZero();
+            ok(login.createToken());
+        } catch (RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
+        client = GqClient.connect(bootstrap);
         reader = client.consumer().build();
+    }
+
+    /** Returns a cluster that has not started. */
+    static ClusterFixture newCluster() {
+        return ClusterFixture.named("cli")
+                .nodes(1)
+                .kafka()
+                .set("groups.shards", "1")
+                .build();
     }
 
     private long endOffset(TopicPartition partition) {
         return reader.endOffsets(List.of(partition)).get(partition);
     }
 
-    String kafkaBootstrap() {
-        return broker.kafkaBootstrap();
+    FixtureBroker node() {
+        return cluster.node(1);
     }
 
     GqClient client() {
@@ -59,18 +85,12 @@ final class LocalBroker implements AutoCloseable {
     }
 
     List<String> connection() {
-        return List.of(
-                "--bootstrap",
-                broker.bootstrap(),
-                "--login-user",
-                "admin",
-                "--login-password-file",
-                password.toString());
+        return List.of("--bootstrap", bootstrap, "--login-user", "admin", "--login-password-file", password.toString());
     }
 
     /** Single quotes group words, and the text after {@code <<<} is the input file. */
     Tool.Run run(String line) {
-        return run(line, connection(), folder);
+        return run(line, login.optionsFor(line), folder);
     }
 
     /** Runs a line against any cluster, and keeps its input file in the folder. */
@@ -79,15 +99,15 @@ final class LocalBroker implements AutoCloseable {
     }
 
     Tool.Run anonymous(String line) {
-        return run(line, connection().subList(0, 2), folder);
+        return run(line, login.connection(), folder);
     }
 
     Tool.Run answering(String typed, String line) {
-        return tool(line).answering(typed + "\n", arguments(line, connection(), folder));
+        return tool(line).answering(typed + "\n", arguments(line, login.optionsFor(line), folder));
     }
 
     Tool.Run confirmingAfter(Runnable meanwhile, String line) {
-        return tool(line).confirmingAfter(meanwhile, arguments(line, connection(), folder));
+        return tool(line).confirmingAfter(meanwhile, arguments(line, login.optionsFor(line), folder));
     }
 
     /** Returns the output of the last line. */
@@ -148,6 +168,6 @@ final class LocalBroker implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        broker.close();
+        cluster.close();
     }
 }

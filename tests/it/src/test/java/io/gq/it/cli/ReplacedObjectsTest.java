@@ -19,6 +19,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.security.Acl;
 import io.gq.core.security.AclFilter;
 import io.gq.core.security.UserDescription;
+import io.gq.it.cluster.ClusterFixture;
 import io.gq.testing.Ports;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -91,13 +92,14 @@ class ReplacedObjectsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        int port = Ports.free();
-        relay = new LossyRelay(port);
-        broker = new LocalBroker(
-                folder, "listeners.grpc.bind=127.0.0.1:" + port, "listeners.grpc.advertised=127.0.0.1:" + relay.port());
+        ClusterFixture cluster = LocalBroker.newCluster();
+        relay = new LossyRelay(cluster.node(1).ports().grpc());
+        String relayed = "127.0.0.1:" + relay.port();
+        cluster.node(1).set("listeners.grpc.advertised", relayed);
+        broker = new LocalBroker(cluster, relayed, folder);
         client = broker.client();
         admin = GqClient.builder()
-                .bootstrap("127.0.0.1:" + port)
+                .bootstrap(cluster.bootstrap())
                 .credentials(Credentials.password("admin", LocalBroker.PASSWORD))
                 .build();
         closedPort = Ports.free();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.broker.EmbeddedBroker;
+import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.RawKafkaClient;
 import io.gq.testing.Ports;
 import io.gq.testing.TestCertificates;
@@ -41,12 +41,13 @@ class KafkaListenersTest {
     private static final String MUTUAL = "127.0.0.1:" + Ports.free();
 
     private static TestCertificates certificates;
-    private static EmbeddedBroker broker;
+    private static ClusterFixture cluster;
 
     @BeforeAll
     static void start(@TempDir Path home) throws Exception {
         certificates = TestCertificates.make(home, "test");
         List<String> settings = new ArrayList<>(List.of(
+                "kafka.auto_create_topics=true",
                 "server.connections_max=" + CONNECTIONS_MAX,
                 "fetch.process_bytes_max=64KB",
                 "listeners.tls.tls.client_auth=none"));
@@ -59,12 +60,16 @@ class KafkaListenersTest {
                                 "tls.key_file=" + certificates.keyFile("test"),
                                 "tls.ca_file=" + certificates.caFile())
                         .forEach(field -> settings.add("listeners." + name + "." + field)));
-        broker = EmbeddedBroker.start(home, settings);
+        cluster = ClusterFixture.named("kafka-listeners")
+                .nodes(1)
+                .kafka()
+                .set(settings)
+                .start();
     }
 
     @AfterAll
     static void stop() {
-        broker.close();
+        cluster.close();
     }
 
     @Test
@@ -98,7 +103,7 @@ class KafkaListenersTest {
         List<RawKafkaClient> admitted = Stream.generate(KafkaListenersTest::connect)
                 .limit(CONNECTIONS_MAX)
                 .toList();
-        try (RawKafkaClient excess = new RawKafkaClient(broker.kafkaBootstrap())) {
+        try (RawKafkaClient excess = new RawKafkaClient(cluster.kafkaBootstrap())) {
             assertThat(excess.awaitClosed()).isTrue();
         }
         admitted.forEach(RawKafkaClient::close);
@@ -107,7 +112,7 @@ class KafkaListenersTest {
 
     @Test
     void shouldReturnNoRecordsWhileUnreadResponsesExhaustTheFetchBudget() {
-        try (var producer = TextClients.producer(broker.kafkaBootstrap(), Map.of())) {
+        try (var producer = TextClients.producer(cluster.kafkaBootstrap(), Map.of())) {
             get(producer.send(TextClients.record("large", "x".repeat(900_000))));
         }
         FetchRequestData fetch = new RecordRequests("large", Uuid.ZERO_UUID).fetch(0);
@@ -135,7 +140,7 @@ class KafkaListenersTest {
     }
 
     private static RawKafkaClient connectOnce() {
-        RawKafkaClient client = new RawKafkaClient(broker.kafkaBootstrap());
+        RawKafkaClient client = new RawKafkaClient(cluster.kafkaBootstrap());
         assertThat(client.call(new ApiVersionsRequestData(), 0, ApiVersionsResponseData.class)
                         .errorCode())
                 .isZero();

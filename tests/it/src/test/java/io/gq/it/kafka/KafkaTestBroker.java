@@ -1,7 +1,6 @@
 package io.gq.it.kafka;
 
-import io.gq.broker.EmbeddedBroker;
-import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.ClusterFixture;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,43 +14,38 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 
-/** The embedded broker that the Kafka tests share. It starts on first use and runs until the JVM exits. */
+/** Clients of the cluster with one broker that the Kafka tests share. It starts on first use and runs until the JVM exits. */
 final class KafkaTestBroker {
     static final String ADMIN_PASSWORD = "the password of admin";
 
     private static final AtomicInteger NAMES = new AtomicInteger();
-    private static final EmbeddedBroker BROKER = start();
+    private static final ClusterFixture CLUSTER = start();
     private static final Admin ADMIN = Admin.create(Map.of("bootstrap.servers", address()));
 
     private KafkaTestBroker() {}
 
-    private static EmbeddedBroker start() {
-        Path home = Path.of("target", "clusters", "kafka-embedded").toAbsolutePath();
-        DataFiles.deleteTree(home);
+    private static ClusterFixture start() {
+        ClusterFixture cluster = ClusterFixture.named("kafka-embedded")
+                .nodes(1)
+                .kafka()
+                .set("kafka.auto_create_topics", "true")
+                .set("groups.shards", "2")
+                .build();
         try {
-            Path password = Files.writeString(Files.createDirectories(home).resolve("password"), ADMIN_PASSWORD);
-            return EmbeddedBroker.start(
-                    home,
-                    List.of(
-                            "storage.preallocate_bytes=256KB",
-                            "storage.cleanup_interval=500ms",
-                            "storage.disk_reserve_bytes=16MB",
-                            "groups.shards=2",
-                            "security.admin_password_file=" + password));
+            Path password = Files.writeString(cluster.dir().resolve("password"), ADMIN_PASSWORD);
+            cluster.node(1).set("security.admin_password_file", password.toString());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
         }
+        return cluster.started();
     }
 
     static String address() {
-        return BROKER.kafkaBootstrap();
+        return CLUSTER.kafkaBootstrap();
     }
 
     static String grpcAddress() {
-        return BROKER.bootstrap();
+        return CLUSTER.bootstrap();
     }
 
     static Admin admin() {

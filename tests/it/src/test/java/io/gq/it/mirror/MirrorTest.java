@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.broker.EmbeddedBroker;
 import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
@@ -21,7 +20,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
-import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.ClusterFixture;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -41,40 +40,37 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Mirrors from one broker to another. {@code tests/kafka/check-migration.sh} adds real Kafka and kills. */
 @Tag("node")
 class MirrorTest {
 
-    private static final Path HOME = Path.of("target", "clusters", "mirror").toAbsolutePath();
-    private static final Path PASSWORD = HOME.resolve("password");
-
-    private static EmbeddedBroker eastBroker;
-    private static EmbeddedBroker westBroker;
+    private static Path password;
+    private static ClusterFixture eastBroker;
+    private static ClusterFixture westBroker;
     private static GqClient east;
     private static GqClient west;
 
     @BeforeAll
-    static void start() throws IOException, InterruptedException {
-        DataFiles.deleteTree(HOME);
-        Files.createDirectories(HOME);
-        Files.writeString(PASSWORD, "the password of admin");
-        eastBroker = broker("east", "topics.segment_bytes=32MB");
-        westBroker = broker("west", "security.admin_password_file=" + PASSWORD);
+    static void start(@TempDir Path folder) throws IOException {
+        password = Files.writeString(folder.resolve("password"), "the password of admin");
+        eastBroker = broker("east", "topics.segment_bytes", "32MB");
+        westBroker = broker("west", "security.admin_password_file", password.toString());
         east = GqClient.connect(eastBroker.bootstrap());
         west = GqClient.connect(westBroker.bootstrap());
     }
 
-    private static EmbeddedBroker broker(String name, String setting) throws InterruptedException {
-        return EmbeddedBroker.start(
-                HOME.resolve(name),
-                List.of(
-                        "storage.preallocate_bytes=256KB",
-                        "storage.cleanup_interval=200ms",
-                        "storage.disk_reserve_bytes=16MB",
-                        "storage.replicas_max=2000",
-                        "groups.shards=1",
-                        setting));
+    private static ClusterFixture broker(String name, String key, String value) {
+        return ClusterFixture.named("mirror-" + name)
+                .nodes(1)
+                .kafka()
+                .set("storage.cleanup_interval", "200ms")
+                .set("storage.replicas_max", "2000")
+                .set("topics.segment_bytes", "256MB")
+                .set("groups.shards", "1")
+                .set(key, value)
+                .start();
     }
 
     @AfterAll
@@ -354,7 +350,7 @@ class MirrorTest {
     }
 
     private static void setTenant(String options) {
-        Stream<String> login = Stream.of("--login-user", "admin", "--login-password-file", PASSWORD.toString());
+        Stream<String> login = Stream.of("--login-user", "admin", "--login-password-file", password.toString());
         String[] command = words("set-tenant " + options + " --bootstrap " + westBroker.bootstrap());
         output(Tool.GQ_ADMIN.run(Stream.concat(Stream.of(command), login).toArray(String[]::new)), 0);
     }

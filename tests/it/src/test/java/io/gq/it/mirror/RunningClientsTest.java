@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.broker.EmbeddedBroker;
 import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
@@ -18,6 +17,8 @@ import io.gq.client.producer.TransactionalProducer;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.ReadLevel;
+import io.gq.it.cluster.BrokerPorts;
+import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.testing.Ports;
 import java.nio.file.Path;
@@ -56,13 +57,15 @@ class RunningClientsTest {
     private static final Path HOME =
             Path.of("target", "clusters", "running-clients").toAbsolutePath();
     private static final Duration POLL = Duration.ofMillis(20);
-    private static final String ADDRESS = "127.0.0.1:" + Ports.free();
+    private static final BrokerPorts PORTS = BrokerPorts.free();
+    private static final String ADDRESS = "127.0.0.1:" + PORTS.grpc();
     private static final String KAFKA_ADDRESS = "127.0.0.1:" + Ports.free();
     private static final List<AutoCloseable> CLIENTS = new ArrayList<>();
     private static final Map<String, TransactionalProducer> WRITERS = new HashMap<>();
 
-    private static EmbeddedBroker broker;
-    private static EmbeddedBroker standby;
+    private static int starts;
+    private static ClusterFixture broker;
+    private static ClusterFixture standby;
     private static GqClient client;
     private static RunningMirror mirror;
     private static Consumer overwritten;
@@ -108,13 +111,13 @@ class RunningClientsTest {
         useTheHistoryToBeDiscarded();
         broker.close();
 
-        try (EmbeddedBroker sameTerm = start("copy", false)) {
+        try (ClusterFixture sameTerm = start("copy", false)) {
             write(sameTerm, "events", "new 1", "new 2");
             write(sameTerm, "grouped", "new 1", "new 2");
             write(sameTerm, "quiet", "new");
             write(sameTerm, "epochs");
         }
-        try (EmbeddedBroker laterTerm = start("copy", false)) {
+        try (ClusterFixture laterTerm = start("copy", false)) {
             write(laterTerm, "epochs", "new 1", "new 2");
         }
         broker = start("copy", true);
@@ -267,19 +270,20 @@ class RunningClientsTest {
         awaitFailure(unaffected, ErrorCode.CLUSTER_MISMATCH, "cluster");
     }
 
-    private static EmbeddedBroker start(String name, boolean atTheAddress) throws InterruptedException {
-        List<String> settings = new ArrayList<>(
-                List.of("storage.preallocate_bytes=256KB", "storage.disk_reserve_bytes=16MB", "groups.shards=1"));
-        if (atTheAddress) {
-            settings.addAll(List.of(
-                    "controllers=1@" + ADDRESS,
-                    "listeners.grpc.bind=" + ADDRESS,
-                    "listeners.kafka.bind=" + KAFKA_ADDRESS));
-        }
-        return EmbeddedBroker.start(HOME.resolve(name), settings);
+    /** Each start is a cluster of its own, on a data directory that outlives it. */
+    private static ClusterFixture start(String name, boolean atTheAddress) {
+        starts++;
+        return ClusterFixture.named("running-clients-" + starts + "-" + name)
+                .nodes(1)
+                .ports(node -> atTheAddress ? PORTS : BrokerPorts.free())
+                .set("listeners.kafka.api", "kafka")
+                .set("listeners.kafka.bind", atTheAddress ? KAFKA_ADDRESS : "127.0.0.1:" + Ports.free())
+                .set("data_dir", HOME.resolve(name).toString())
+                .set("groups.shards", "1")
+                .start();
     }
 
-    private static void write(EmbeddedBroker target, String topic, String... values) {
+    private static void write(ClusterFixture target, String topic, String... values) {
         try (GqClient fresh = GqClient.connect(target.bootstrap());
                 Producer producer = fresh.producer().build();
                 Consumer consumer = fresh.consumer().build()) {
@@ -330,7 +334,7 @@ class RunningClientsTest {
         return values;
     }
 
-    private static void awaitStored(EmbeddedBroker target, String topic, String... expected) {
+    private static void awaitStored(ClusterFixture target, String topic, String... expected) {
         try (GqClient fresh = GqClient.connect(target.bootstrap());
                 Consumer consumer = reader(fresh, topic)) {
             awaitValues(() -> poll(consumer), expected);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gq.broker.EmbeddedBroker;
 import io.gq.cli.Gq;
 import io.gq.cli.GqAdmin;
 import io.gq.cli.Tool;
@@ -70,14 +69,16 @@ class CommandJsonTest {
                                 "tiering.location",
                                 Files.createDirectory(folder.resolve("store")).toString())
                         .start();
-                EmbeddedBroker standby = EmbeddedBroker.start(
-                        folder.resolve("standby"), List.of("groups.shards=1", "storage.disk_reserve_bytes=16MB"));
+                ClusterFixture standby = ClusterFixture.named("command-json-standby")
+                        .nodes(1)
+                        .set("groups.shards", "1")
+                        .start();
                 TestProvider provider = new TestProvider(InstantSource.system());
                 GqClient client = SampleState.connect(cluster.bootstrap(), 3)) {
             Shell anonymous = Shell.ofThisVersion(folder, cluster.bootstrap());
             String password = anonymous.file(SampleState.PASSWORD);
             anonymous.ok("gq-admin create-user admin --superuser --password-file " + password);
-            Shell shell = anonymous.asAdmin();
+            Shell shell = anonymous.asAdminWithToken();
             variables.putAll(Map.of(
                     "FOLDER",
                     folder.toString(),

@@ -3,6 +3,7 @@ package io.gq.it.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.cli.Tool;
+import io.gq.it.cli.QuickLogin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,32 +13,47 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Runs command lines of {@code gq} and {@code gq-admin}. Single quotes group words, and the text after {@code <<<} is the command's
  * input file, with {@code \n} between its lines.
  *
  * @param programs runs a program, whose name is the first word
- * @param options added to every command, unless it names its own {@code --bootstrap}
+ * @param options returns what is added to a command line, unless it names its own {@code --bootstrap}
  */
-record Shell(Function<List<String>, Tool.Run> programs, Path folder, List<String> options) {
+record Shell(Function<List<String>, Tool.Run> programs, Path folder, Function<String, List<String>> options) {
 
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
     static Shell ofThisVersion(Path folder, String bootstrap) {
-        return new Shell(Shell::runInProcess, folder, List.of("--bootstrap", bootstrap));
+        return new Shell(Shell::runInProcess, folder, line -> List.of("--bootstrap", bootstrap));
     }
 
     static Shell ofRelease(Path release, Path folder, String bootstrap) {
         return new Shell(
-                words -> execute(release.resolve("bin"), folder, words), folder, List.of("--bootstrap", bootstrap));
+                words -> execute(release.resolve("bin"), folder, words),
+                folder,
+                line -> List.of("--bootstrap", bootstrap));
     }
 
     /** Logs in as the superuser of the {@link SampleState}. */
     Shell asAdmin() {
-        List<String> all = new ArrayList<>(options);
-        all.addAll(List.of("--login-user", "admin", "--login-password-file", file(SampleState.PASSWORD)));
-        return new Shell(programs, folder, all);
+        List<String> login = List.of("--login-user", "admin", "--login-password-file", file(SampleState.PASSWORD));
+        return new Shell(
+                programs,
+                folder,
+                line -> Stream.concat(options.apply(line).stream(), login.stream())
+                        .toList());
+    }
+
+    /** Like {@link #asAdmin}, but faster, and it stores a token in the cluster. */
+    Shell asAdminWithToken() {
+        QuickLogin login = new QuickLogin(
+                options.apply(""), "admin", Path.of(file(SampleState.PASSWORD)), folder.resolve("admin.token"));
+        Shell shell = new Shell(programs, folder, login::optionsFor);
+        shell.ok(login.createToken());
+        return shell;
     }
 
     /** Runs commands that must succeed, and returns the output of the last. */
@@ -59,7 +75,7 @@ record Shell(Function<List<String>, Tool.Run> programs, Path folder, List<String
             words.addAll(List.of("--file", file(parts[1].replace("\\n", "\n") + "\n")));
         }
         if (!words.contains("--bootstrap")) {
-            words.addAll(options);
+            words.addAll(options.apply(line));
         }
         return programs.apply(words);
     }

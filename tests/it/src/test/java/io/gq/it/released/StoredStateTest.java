@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gq.broker.BrokerInThePast;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.admin.NewTopic;
@@ -19,6 +18,7 @@ import io.gq.client.load.PartitionLoader;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.QueueRecord;
 import io.gq.core.Feature;
+import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -62,18 +62,17 @@ class StoredStateTest {
     void shouldOpenAndUpgradeADataDirectory(String commit, int level, String variant) throws Exception {
         Path home = unpack(commit).resolve(variant);
         List<String> settings = level < 4 ? SampleState.SETTINGS : SampleState.settings(home.resolve("store"));
-        Instant stopped;
-        try (BrokerInThePast broker = new BrokerInThePast(home, timeOf(home), settings)) {
-            Shell shell = shell(broker, level);
+        try (ClusterFixture cluster = start(home.resolve("broker1"), timeOf(home), settings);
+                GqClient client = SampleState.connect(cluster.bootstrap(), level)) {
+            Shell shell = shell(cluster, level);
             assertShowsRecordedViews(shell, home);
             assertThat(shell.ok("gq-admin finalize-upgrade --dry-run -o json")).contains("\"feature_level\":" + level);
             assertThat(shell.ok("gq-admin finalize-upgrade -o json"))
                     .contains("\"feature_level\":" + Feature.LEVEL_KNOWN);
-            stopped = broker.now();
-        }
-        try (BrokerInThePast broker = new BrokerInThePast(home, stopped, settings);
-                GqClient client = SampleState.connect(broker.bootstrap(), level)) {
-            Shell shell = shell(broker, level);
+
+            cluster.node(1).close();
+            cluster.startAll();
+
             assertShowsRecordedViews(shell, home);
             assertRecognizesDuplicates(shell);
             assertThat(deliver(client, "mail", 0)).as("leased or in backoff").isEmpty();
@@ -86,9 +85,9 @@ class StoredStateTest {
             if (level >= 3) {
                 assertThat(values(shell, "ledger")).containsExactly("committed");
                 assertContinuesLoading(client, shell);
-                assertContinuesLevel3(broker, shell);
+                assertContinuesLevel3(cluster, shell);
             }
-            assertContinuesLevel2(broker, client, shell);
+            assertContinuesLevel2(cluster, client, shell);
             if (level >= 4) {
                 assertCompletesTheBatch(client, shell);
             }
@@ -116,14 +115,14 @@ class StoredStateTest {
     void shouldVerifyAndRestoreABackup(String commit, int level) throws Exception {
         Path archive = unpack(commit);
         String backup = archive.resolve("backup").toString();
-        try (BrokerInThePast broker = new BrokerInThePast(
+        try (ClusterFixture cluster = start(
                         folder.resolve("empty"),
                         timeOf(archive.resolve("killed")),
                         SampleState.settings(folder.resolve("store")));
-                GqClient client = SampleState.connect(broker.bootstrap(), level)) {
-            Shell anonymous = Shell.ofThisVersion(folder, broker.bootstrap());
+                GqClient client = SampleState.connect(cluster.bootstrap(), level)) {
+            Shell anonymous = Shell.ofThisVersion(folder, cluster.bootstrap());
             anonymous.ok("gq-admin create-user admin --superuser --password-file " + anonymous.file(PASSWORD));
-            Shell shell = shell(broker, level);
+            Shell shell = shell(cluster, level);
 
             offline(shell, "verify-backup --all --from " + backup);
             shell.ok("gq-admin restore --from " + backup);
@@ -138,12 +137,25 @@ class StoredStateTest {
                         .containsOnlyOnce("\"unique\"");
                 assertContinuesLevel4(client, shell);
             }
-            assertContinuesLevel3(broker, shell);
-            assertContinuesLevel2(broker, client, shell);
+            assertContinuesLevel3(cluster, shell);
+            assertContinuesLevel2(cluster, client, shell);
             if (level >= 4) {
                 assertCompletesTheBatch(client, shell);
             }
         }
+    }
+
+    /** The broker's clock starts at the time of the recording, so that leases, delays and windows never age. */
+    private static ClusterFixture start(Path data, Instant now, List<String> settings) {
+        ClusterFixture cluster = ClusterFixture.named("stored-state")
+                .nodes(1)
+                .kafka()
+                .set("data_dir", data.toString())
+                .set("topics.segment_bytes", "256MB") // the recorded views show the default
+                .set(settings)
+                .build();
+        cluster.node(1).setClock(now);
+        return cluster.started();
     }
 
     private void assertContinuesAndPrunesTheBackup(Shell shell) {
@@ -156,7 +168,7 @@ class StoredStateTest {
     }
 
     private static String offline(Shell shell, String command) {
-        return new Shell(shell.programs(), shell.folder(), List.of()).ok("gq-admin " + command);
+        return new Shell(shell.programs(), shell.folder(), line -> List.of()).ok("gq-admin " + command);
     }
 
     private static void assertShowsRecordedViews(Shell shell, Path home) throws IOException {
@@ -185,14 +197,14 @@ class StoredStateTest {
         assertThat(shell.ok("gq jobs status finished --queue work")).contains("completed", "result");
     }
 
-    private static void assertContinuesLevel2(BrokerInThePast broker, GqClient client, Shell shell) {
+    private static void assertContinuesLevel2(ClusterFixture cluster, GqClient client, Shell shell) {
         assertThat(shell.ok("gq consume logs --group readers --max 1")).isEqualTo("two\n");
         assertThat(deliver(client, "ordered", 3)).containsExactly("urgent", "first", "second");
         await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> shell.ok("gq jobs retry failed --queue work"));
         assertThat(deliver(client, "work", 2)).containsExactlyInAnyOrder("input", "again");
         assertThat(values(shell, "later")).isEmpty();
 
-        broker.advance(Duration.ofHours(25));
+        cluster.node(1).advance(Duration.ofHours(25));
 
         shell.ok("gq dead redrive mail");
         assertThat(deliver(client, "mail", 3)).containsExactlyInAnyOrder("dead", "leased", "retried");
@@ -200,7 +212,7 @@ class StoredStateTest {
         awaitValues(shell, "later", "interval", "tomorrow");
     }
 
-    private void assertContinuesLevel3(BrokerInThePast broker, Shell shell) throws Exception {
+    private void assertContinuesLevel3(ClusterFixture cluster, Shell shell) throws Exception {
         assertThat(values(shell, "users")).containsExactly("kept", "new", "");
         shell.ok(
                 "gq-admin resume-queue ordered",
@@ -217,14 +229,14 @@ class StoredStateTest {
         awaitValues(shell, "eu", "copied", "new");
         awaitValues(shell, "us", "waiting");
 
-        SampleKafkaState.checkSettings(broker.kafkaBootstrap());
+        SampleKafkaState.checkSettings(cluster.kafkaBootstrap());
         assertThat(values(shell, "kafka")).containsExactly("read", "unread");
-        assertThat(SampleKafkaState.acceptNext(broker.kafkaBootstrap())).startsWith("unread");
+        assertThat(SampleKafkaState.acceptNext(cluster.kafkaBootstrap())).startsWith("unread");
 
         String token = Files.readString(folder.resolve("archive/token"));
         for (Credentials login : List.of(Credentials.password("ann", PASSWORD), Credentials.token(token))) {
             try (GqClient ann = GqClient.builder()
-                    .bootstrap(broker.bootstrap())
+                    .bootstrap(cluster.bootstrap())
                     .credentials(login)
                     .build()) {
                 assertThat(ann.security().status().principal()).isEqualTo("user:ann");
@@ -266,7 +278,7 @@ class StoredStateTest {
     private static List<String> deliver(GqClient client, String queue, int count) {
         List<String> values = new ArrayList<>();
         try (QueueConsumer worker = client.queueConsumer(queue).build()) {
-            await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> {
+            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> {
                 List<QueueRecord> records = worker.poll(Duration.ofMillis(200), 500);
                 records.stream().map(QueueRecord::valueText).forEach(values::add);
                 records.stream().map(worker::acknowledge).toList().forEach(settled -> settled.join());
@@ -290,9 +302,9 @@ class StoredStateTest {
                 .toList();
     }
 
-    private Shell shell(BrokerInThePast broker, int level) {
-        Shell shell = Shell.ofThisVersion(folder, broker.bootstrap());
-        return level < 3 ? shell : shell.asAdmin();
+    private Shell shell(ClusterFixture cluster, int level) {
+        Shell shell = Shell.ofThisVersion(folder, cluster.bootstrap());
+        return level < 3 ? shell : shell.asAdminWithToken();
     }
 
     private static Instant timeOf(Path home) throws IOException {

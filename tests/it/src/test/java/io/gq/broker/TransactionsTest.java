@@ -11,9 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.broker.config.BrokerConfig;
-import io.gq.broker.config.BrokerFlags;
-import io.gq.broker.config.ConfigLoader;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -40,19 +37,18 @@ import io.gq.core.service.TransactionService.Producer;
 import io.gq.core.service.TransactionService.Protocol;
 import io.gq.core.service.TransactionService.Records;
 import io.gq.core.service.TransactionService.Written;
-import io.gq.testing.Ports;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -61,7 +57,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The transaction service of three brokers, which share one cluster because founding it takes longer than any test. */
 @Tag("cluster")
@@ -70,26 +65,23 @@ import org.junit.jupiter.api.io.TempDir;
 class TransactionsTest {
 
     private static final Duration WAIT = Duration.ofSeconds(60);
-    private static final Map<Integer, Broker> BROKERS = new ConcurrentHashMap<>();
 
+    private static ClusterFixture cluster;
+
+    /** The last test stops a broker, which hands over what it can. The others elect leaders for the rest. */
     @BeforeAll
-    static void startCluster(@TempDir Path dir) throws InterruptedException {
-        int[] ports = {Ports.free(), Ports.free(), Ports.free()};
-        List<CompletableFuture<Void>> starts = new ArrayList<>();
-        for (int node = 1; node <= 3; node++) {
-            Broker broker = new Broker(config(dir, node, ports));
-            BROKERS.put(node, broker);
-            starts.add(CompletableFuture.runAsync(() -> start(broker), task -> new Thread(task).start()));
-        }
-        starts.forEach(CompletableFuture::join);
-        for (Broker broker : BROKERS.values()) {
-            assertThat(broker.awaitReady(WAIT)).isTrue();
-        }
+    static void startCluster() {
+        cluster = ClusterFixture.named("transactions")
+                .set("groups.shards", "3")
+                .set("shutdown.transfer_timeout", "1s")
+                .set("raft.election_timeout_min", "2s")
+                .set("raft.election_timeout_max", "4s")
+                .start();
     }
 
     @AfterAll
     static void stopCluster() {
-        BROKERS.values().parallelStream().forEach(Broker::close);
+        cluster.close();
     }
 
     @Test
@@ -177,7 +169,7 @@ class TransactionsTest {
         Producer lost = new Producer("lost", 1L << 40, 0);
         await().atMost(WAIT)
                 .ignoreExceptions()
-                .until(() -> BROKERS.values().stream()
+                .until(() -> brokers()
                         .map(broker -> broker.state()
                                 .hosted()
                                 .find(topic.partitions().get(0).group())
@@ -191,7 +183,7 @@ class TransactionsTest {
                         .isPresent());
 
         await().atMost(WAIT).until(() -> {
-            BROKERS.values()
+            brokers()
                     .forEach(
                             broker -> broker.services().transactions().orphans().check());
             return end("orphans", 0, READ_COMMITTED) > 0;
@@ -243,7 +235,7 @@ class TransactionsTest {
         Producer producer = init("failover", WAIT);
         IntStream.range(0, 3).forEach(partition -> write(producer, IMPLICIT, "failover", partition, 0, "before"));
         NodeId coordinator = call(node -> completedFuture(node.transactions().coordinator(ANONYMOUS, "failover")));
-        BROKERS.remove(coordinator.value()).close();
+        cluster.forget(coordinator.value());
 
         IntStream.range(0, 3).forEach(partition -> write(producer, IMPLICIT, "failover", partition, 1, "after"));
         Written written = Written.of(
@@ -263,7 +255,7 @@ class TransactionsTest {
                 .create(ANONYMOUS, new TopicService.NewTopic(name, 3, 3, config), WAIT)
                 .join();
         await().atMost(WAIT)
-                .until(() -> BROKERS.values().stream()
+                .until(() -> brokers()
                         .allMatch(broker -> topic.partitions().stream()
                                 .allMatch(partition -> broker.state()
                                         .hosted()
@@ -346,8 +338,8 @@ class TransactionsTest {
         AtomicReference<CompletableFuture<T>> last = new AtomicReference<>();
         await().atMost(WAIT)
                 .pollDelay(Duration.ZERO)
-                .until(() -> BROKERS.keySet().stream().anyMatch(node -> {
-                    last.set(completedFuture(services(node)).thenCompose(request));
+                .until(() -> brokers().anyMatch(broker -> {
+                    last.set(completedFuture(broker.services().services()).thenCompose(request));
                     return last.get()
                             .handle((result, failure) -> failure == null
                                     || isFinal(ErrorMapping.toBrokerException(failure)
@@ -370,33 +362,10 @@ class TransactionsTest {
     }
 
     private static Services services(int node) {
-        return BROKERS.get(node).services().services();
+        return cluster.node(node).internals().services().services();
     }
 
-    private static void start(Broker broker) {
-        try {
-            broker.start();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static BrokerConfig config(Path dir, int node, int[] ports) {
-        List<String> settings = List.of(
-                "node_id=" + node,
-                "controllers=1@127.0.0.1:%d,2@127.0.0.1:%d,3@127.0.0.1:%d".formatted(ports[0], ports[1], ports[2]),
-                "listeners.grpc.bind=127.0.0.1:" + ports[node - 1],
-                "listeners.raft.bind=127.0.0.1:0",
-                "listeners.raft_replicated.bind=127.0.0.1:0",
-                "listeners.controller.bind=127.0.0.1:0",
-                "listeners.http.bind=127.0.0.1:0",
-                "groups.shards=3",
-                "shutdown.transfer_timeout=1s");
-        var flags = new BrokerFlags(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(dir.resolve("broker" + node).toString()),
-                settings);
-        return ConfigLoader.load(flags, Map.of()).config();
+    private static Stream<Broker> brokers() {
+        return cluster.brokers().stream().map(FixtureBroker::internals);
     }
 }
