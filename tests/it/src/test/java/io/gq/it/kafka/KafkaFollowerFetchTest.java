@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
@@ -49,7 +50,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Broker 1 leads in rack a, and broker 3 follows in rack c. Broker 2, in rack b, has follower reads turned off, so its heartbeats are
@@ -69,15 +69,19 @@ class KafkaFollowerFetchTest {
     private static Admin admin;
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        Path password = Files.writeString(directory.resolve("password"), PASSWORD);
-        cluster = ClusterFixture.named("kafka-follower-fetch")
-                .profile(Profile.SHIPPED)
+    static void start() throws IOException {
+        start(Profile.EMBEDDED);
+    }
+
+    private static void start(Profile profile) throws IOException {
+        cluster = ClusterFixture.named("kafka-follower-fetch-" + profile.name().toLowerCase(Locale.ROOT))
+                .profile(profile)
                 .kafka()
                 .set("fetch.follower_warmup", "0s")
                 .set("fetch.wait_max", "10m") // longer than a test may take
-                .set("security.admin_password_file", password.toString())
                 .build();
+        Path password = Files.writeString(cluster.dir().resolve("password"), PASSWORD);
+        cluster.brokers().forEach(broker -> broker.set("security.admin_password_file", password.toString()));
         leader = cluster.node(1);
         follower = cluster.node(3);
         leader.set("rack", "a");
@@ -298,9 +302,12 @@ class KafkaFollowerFetchTest {
         }
     }
 
+    /** Only this test needs processes and failure detection, so it replaces the cluster. */
     @Test
     @Order(LAST)
-    void shouldSendConsumersBackToTheLeaderWhenTheFollowerIsCutOff() {
+    void shouldSendConsumersBackToTheLeaderWhenTheFollowerIsCutOff() throws IOException {
+        stop();
+        start(Profile.SHIPPED);
         RecordRequests topic = topic("idle", "one");
         MetadataRequestData metadata =
                 new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName("idle")));
@@ -404,7 +411,7 @@ class KafkaFollowerFetchTest {
         });
     }
 
-    /** A busy machine causes elections, after which the preferred leader returns. */
+    /** With the shipped settings, a busy machine causes elections, after which the preferred leader returns. */
     private static void eventually(ThrowingRunnable assertion) {
         await().pollInSameThread()
                 .pollDelay(Duration.ZERO)

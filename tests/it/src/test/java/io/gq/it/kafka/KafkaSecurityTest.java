@@ -284,13 +284,15 @@ class KafkaSecurityTest {
     @Test
     void shouldCloseAConnectionWhenItsTokenExpiresUnlessItHasReauthenticated() {
         String user = owner("renewing");
-        Token.Issued issued = secure.admin().security().createToken(user, "", Duration.ofSeconds(3));
+        Duration lifetime = Duration.ofMinutes(2);
+        Token.Issued issued = secure.admin().security().createToken(user, "", lifetime);
         try (RawKafkaClient idle = raw(issued.token().id(), issued.text());
                 RawKafkaClient renewed = new RawKafkaClient(plaintext)) {
             assertThat(authenticate(renewed, issued.token().id(), issued.text()))
-                    .isBetween(1L, 3000L);
+                    .isBetween(1L, lifetime.toMillis());
             assertThat(authenticate(renewed, user, SecureCluster.password(user)))
                     .isZero();
+            secure.cluster().advance(lifetime);
             assertThat(idle.awaitClosed()).isTrue();
             assertThat(renewed.call(new MetadataRequestData().setTopics(null), 12, MetadataResponseData.class)
                             .topics())
