@@ -3,13 +3,14 @@ package io.gq.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ThreadLocalRandom;
 import io.gq.client.BrokerAddress;
 import io.gq.client.ClientConfig;
 import io.gq.client.fake.FakeCluster;
 import io.gq.core.ErrorCode;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -18,17 +19,24 @@ import org.junit.jupiter.api.Test;
 class MetadataCacheTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final int LOOKUPS = 50;
 
+    private final AtomicInteger draws = new AtomicInteger();
     private final FakeCluster cluster = FakeCluster.start(1);
     private final ClientRuntime client = new ClientRuntime(
             ClientConfig.of(BrokerAddress.parseList(cluster.bootstrap())),
             new ClientRuntime.Outside(
                     InstantSource.system(),
                     System::nanoTime,
-                    new Random(),
+                    this::draw,
                     name -> task -> new Thread(task, name),
                     LockSupport::parkNanos));
     private final MetadataCache metadata = client.metadata();
+
+    private long draw() {
+        draws.incrementAndGet();
+        return ThreadLocalRandom.current().nextLong();
+    }
 
     @AfterEach
     void close() {
@@ -59,18 +67,18 @@ class MetadataCacheTest {
         assertThat(metadata.refreshes()).isGreaterThan(1);
     }
 
-    /** With a backoff between them, these lookups take more than 15 s. */
+    /** Each backoff draws its jitter from the client's random numbers. */
     @Test
     void shouldNotBackOffBetweenLookupsThatSucceed() {
         cluster.createTopic("t", 1);
         metadata.topicNow("t", TIMEOUT).join();
-        long start = System.nanoTime();
+        draws.set(0);
 
-        for (int i = 0; i < 220; i++) {
+        for (int i = 0; i < LOOKUPS; i++) {
             metadata.topicNow("t", TIMEOUT).join();
         }
 
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
+        assertThat(draws).hasValueLessThan(LOOKUPS / 2);
     }
 
     private static void assertUnknown(CompletableFuture<?> lookup) {
