@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(120)
 @SharedCluster
-class BatchCommandsTest {
+class JobBatchCommandsTest {
 
     private static final String COUNTS = "echo $GQ_BATCH_NAME $GQ_BATCH_COMPLETED $GQ_BATCH_DEAD $GQ_BATCH_CANCELLED";
 

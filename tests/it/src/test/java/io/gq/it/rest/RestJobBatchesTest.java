@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("cluster")
 @Timeout(120)
 @SharedCluster
-class RestBatchesTest {
+class RestJobBatchesTest {
 
     private static final String QUEUE = "/queues/work";
 
