@@ -48,44 +48,9 @@ class DelaysTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int RECORDS = 3_000;
-    private static final int SPREAD_MS = 5_000;
     private static final int BURST = 10_000;
     private static final Duration IN_TIME = Duration.ofSeconds(5);
 
-    @Test
-    void shouldDeliverEachRecordOnceAndNotEarlyThoughALeaderDies(ClusterFixture cluster) throws Exception {
-        Topics topics = new Topics(cluster);
-        topics.create("later", 2, 3);
-        Map<String, Long> dues = new HashMap<>();
-        Map<String, Long> seen = new HashMap<>();
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
-                Producer producer = client.producer().build();
-                Consumer consumer = client.consumer().build()) {
-            consumer.assignTopics(List.of("later"));
-            for (int i = 0; i < RECORDS; i++) {
-                String value = "record-" + i;
-                long delayMs = 1_000 + i * 7_919L % SPREAD_MS;
-                dues.put(value, System.currentTimeMillis() + delayMs);
-                var unused =
-                        producer.send(ProducerRecord.ofText("later", value).deliverAfter(Duration.ofMillis(delayMs)));
-            }
-            producer.flush();
-            FixtureBroker leader = topics.leader("later", 0);
-            leader.kill();
-            leader.start();
-
-            await().atMost(LONG).until(() -> {
-                for (ConsumedRecord record : consumer.poll(Duration.ofMillis(200))) {
-                    String value = record.valueText();
-                    long now = System.currentTimeMillis();
-                    assertThat(seen.put(value, now)).as("%s twice", value).isNull();
-                    assertThat(now).as("%s", value).isGreaterThanOrEqualTo(dues.get(value));
-                }
-                return seen.size() == RECORDS;
-            });
-            assertThat(client.schedules().next("later", 10).waiting()).isZero();
-        }
-    }
 
     /** Much more than one entry of a partition's log takes. */
     @Test

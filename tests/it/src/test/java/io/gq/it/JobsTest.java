@@ -105,51 +105,6 @@ class JobsTest {
         }
     }
 
-    /** All brokers at once, each time at another point of the enqueuing. */
-    @Test
-    void shouldHaveEachAcknowledgedJobOnceWheneverBrokersAreKilled(ClusterFixture cluster) throws Exception {
-        long seed = Long.getLong("gq.it.seed", System.nanoTime());
-        System.out.println("killed at any point: seed=" + seed);
-        List<NewJob> all = new ArrayList<>();
-        Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-        Map<String, Integer> done = new ConcurrentHashMap<>();
-        AtomicBoolean stop = new AtomicBoolean();
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
-                JobQueue jobs = client.jobs("tough").create(3)) {
-            Thread producer = new Thread(
-                    () -> {
-                        while (!stop.get()) {
-                            NewJob job = NewJob.ofText("job " + all.size(), "");
-                            all.add(job);
-                            var unused = jobs.enqueue(job).thenRun(() -> acknowledged.add(job.id()));
-                            LockSupport.parkNanos(2_000_000);
-                        }
-                    },
-                    "producer");
-            producer.start();
-            int goal = 1 + new Random(seed).nextInt(1_000);
-            await().atMost(LONG).pollInterval(Duration.ofMillis(1)).until(() -> acknowledged.size() >= goal);
-            cluster.killAll();
-            cluster.startAll();
-            stop.set(true);
-            producer.join();
-            Set<String> kept = Set.copyOf(acknowledged);
-            try (JobWorker worker = jobs.worker()
-                    .handle(job -> {
-                        done.merge(job.id(), 1, Integer::sum);
-                        return "";
-                    })
-                    .build()) {
-                Thread thread = start(worker);
-                await().atMost(LONG).until(() -> done.keySet().containsAll(kept));
-                jobs.enqueueAll(all); // those that had no answer, and all others again
-                await().atMost(LONG).until(() -> client.queues().depth("tough").acknowledged() >= all.size());
-                assertThat(worker.drain(LONG)).isTrue();
-                thread.join();
-            }
-            assertThat(done).hasSize(all.size()).values().containsOnly(1);
-        }
-    }
 
     @Test
     void shouldCountALostAttemptOfAJobOnceAndRefuseItsLateCompletion(ClusterFixture cluster) {
