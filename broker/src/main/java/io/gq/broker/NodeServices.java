@@ -392,7 +392,6 @@ final class NodeServices {
                         node.replicas(),
                         state::heardLately,
                         utilization::diskFull,
-                        config.shutdown().transferTimeout(),
                         runtime.nanoClock()),
                 new PartitionRecovery(
                         node.router(),

@@ -39,6 +39,7 @@ public final class ReplicaAdmin {
 
     private static final int MOVES_AT_A_TIME = 4;
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
 
     private final ImageHolder images;
     private final Router router;
@@ -46,7 +47,6 @@ public final class ReplicaAdmin {
     private final ReplicaClient replicas;
     private final Predicate<NodeId> alive;
     private final Predicate<NodeId> diskFull;
-    private final Duration transferTimeout;
     private final LongSupplier nanoClock;
 
     /** @param alive whether a node was heard of lately; this node always was */
@@ -57,7 +57,6 @@ public final class ReplicaAdmin {
             ReplicaClient replicas,
             Predicate<NodeId> alive,
             Predicate<NodeId> diskFull,
-            Duration transferTimeout,
             LongSupplier nanoClock) {
         this.images = images;
         this.router = router;
@@ -65,7 +64,6 @@ public final class ReplicaAdmin {
         this.replicas = replicas;
         this.alive = alive;
         this.diskFull = diskFull;
-        this.transferTimeout = transferTimeout;
         this.nanoClock = nanoClock;
     }
 
@@ -146,7 +144,7 @@ public final class ReplicaAdmin {
             return confirmLeader(move).thenRun(replicas::requireWritable); // a dry run responds as for any target
         }
         checkTarget(move);
-        return transfer(move, transferTimeout);
+        return transfer(move, TRANSFER_TIMEOUT);
     }
 
     /** The table of leaders lags behind a transfer, so only the target knows that none is needed. */
