@@ -31,6 +31,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.web.context.WebServerGracefulShutdownLifecycle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 @Tag("node")
@@ -73,6 +75,15 @@ class LifecycleTest {
         @JobHandler("quick")
         String quick() {
             return "done";
+        }
+    }
+
+    /** Makes the template check its queue ten times as often. */
+    static class FastClock {
+        @Bean
+        @Primary
+        JobQueues fastQueues(GqClient client, GqProperties properties) {
+            return new JobQueues(() -> Instant.ofEpochMilli(10 * System.currentTimeMillis()), client, properties);
         }
     }
 
@@ -248,7 +259,7 @@ class LifecycleTest {
 
     @Test
     void shouldRecoverFromTheDeletionOfItsQueueAndTopic() {
-        application("deleted").run(context -> {
+        application("deleted").withUserConfiguration(FastClock.class).run(context -> {
             JobTemplate jobs = context.getBean(JobTemplate.class);
             assertThat(jobs.enqueue("quick", null).await(String.class, PATIENCE))
                     .isEqualTo("done");
