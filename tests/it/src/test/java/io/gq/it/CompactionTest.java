@@ -15,72 +15,38 @@ import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
-import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
-import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.it.load.ReplicaScan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Log compaction on three brokers. */
 @Tag("cluster")
-@SharedCluster(Profile.PROCESSES)
 class CompactionTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);
-    private static final Map<String, String> EAGER =
+    static final Map<String, String> EAGER =
             Map.of("cleanup_policy", "compact", "max_compaction_lag_ms", "1", "delete_retention_ms", "100");
 
-    /** More than the harness keeps in the Raft log for a lagging replica. */
-    private static final int UPDATES = 150;
+    /** Idle followers start to compact after a heartbeat, which the profile's long election timeouts would delay by 15 s. */
+    private final ClusterFixture cluster = ClusterFixture.named("compaction")
+            .set("raft.election_timeout_min", "4s")
+            .set("raft.election_timeout_max", "8s")
+            .start();
 
-    @Test
-    void shouldNotReviveADeletedKeyOnAReplicaThatWasAway(ClusterFixture cluster) {
-        Topics topics = new Topics(cluster);
-        topics.create("away", 1, 3, Map.of("cleanup_policy", "compact"));
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
-                Producer producer = client.producer().build()) {
-            producer.sendAndWait(ProducerRecord.ofText("away", "deleted", "1"));
-            producer.sendAndWait(ProducerRecord.ofText("away", "kept", "1"));
-            topics.awaitReplicasEqual("away");
-            FixtureBroker away = topics.followers("away", 0).get(0);
-            away.terminate();
-            producer.sendAndWait(ProducerRecord.of("away", Topics.bytes("deleted"), null));
-            // The first compaction may spare the last record, and later ones wait for the replica that is away.
-            producer.sendAndWait(ProducerRecord.ofText("away", "hot", "first"));
-            topics.alter("away", EAGER);
-            FixtureBroker leader = topics.leader("away", 0);
-            await().atMost(LONG)
-                    .until(() -> leader.metric("gq_compaction_pending_offsets").orElse(0.0) > 0);
-            for (int i = 0; i < UPDATES; i++) {
-                producer.sendAndWait(ProducerRecord.ofText("away", "hot", "update-" + i));
-            }
-            await().atMost(LONG)
-                    .untilAsserted(() -> assertThat(records(leader, "away"))
-                            .contains("kept=1")
-                            .noneMatch(record -> record.startsWith("deleted")));
-
-            cluster.startAll();
-
-            for (FixtureBroker broker : cluster.brokers()) {
-                await().atMost(LONG)
-                        .untilAsserted(() -> assertThat(records(broker, "away"))
-                                .containsExactly("kept=1", "hot=update-" + (UPDATES - 1)));
-            }
-            assertThat(away.output()).contains("snapshot installed");
-            Tool.Run verified = new AdminTool(cluster).run("verify", "away", "-o", "json");
-            assertThat(verified.exit()).as(verified.out() + verified.err()).isZero();
-            assertThat(verified.out()).containsPattern("\"records_compared\" *: *true");
-        }
+    @AfterEach
+    void stop() {
+        cluster.close();
     }
 
     @Test
-    void shouldVerifyAndServeWhileOneReplicaHasPausedItsCleaner(ClusterFixture cluster) {
+    void shouldVerifyAndServeWhileOneReplicaHasPausedItsCleaner() {
         Topics topics = new Topics(cluster);
         AdminTool admin = new AdminTool(cluster);
         topics.create("paused", 1, 3, EAGER);
@@ -117,13 +83,13 @@ class CompactionTest {
             });
             assertThat(values).containsExactly("2");
         } finally {
-            var unused = admin.run("set-config", "--broker", node, "compaction.bytes_per_second=64MB");
+            var unused = admin.run("set-config", "--broker", node, "--reset", "compaction.bytes_per_second");
         }
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(records(paused, "paused")).containsExactly("k=2"));
     }
 
-    private static List<String> records(FixtureBroker broker, String topic) {
+    static List<String> records(FixtureBroker broker, String topic) {
         try (RawClient client = new RawClient(broker.address())) {
             return ReplicaScan.of(client, "replica", new TopicPartition(topic, 0)).stream()
                     .flatMap(scan -> scan.rows().stream())

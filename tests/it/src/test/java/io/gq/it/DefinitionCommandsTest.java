@@ -237,18 +237,19 @@ class DefinitionCommandsTest {
 
     @Test
     void shouldExportSchedulesWithTheirHeadersPartitionAndWholePayload() throws IOException {
+        // Together, the values exceed 4 MB. The time to parse YAML grows with the square of a value's length.
         StringBuilder yaml = new StringBuilder("schedules:\n");
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < 96; i++) {
             yaml.append("  - {topic: orders, name: s%d, every: 9h, partition: 2, value: %s,"
-                            .formatted(i, "x".repeat(400_000)))
+                            .formatted(i, "x".repeat(50_000)))
                     .append(" headers: [{name: gq-priority, value: 7}, {name: empty}]}\n");
         }
         succeeded(apply(yaml.toString(), ""));
         String exported = succeeded(admin("export"));
 
-        assertThat(exported.contains("x".repeat(400_000))).isTrue();
-        assertThat(exported.replace("x", "")).contains("name: s11", "name: gq-priority", "partition: 2");
-        assertThat(succeeded(apply(yaml.toString(), ""))).endsWith("0 updated, 0 deleted, 12 unchanged\n");
+        assertThat(exported.contains("x".repeat(50_000))).isTrue();
+        assertThat(exported.replace("x", "")).contains("name: s95", "name: gq-priority", "partition: 2");
+        assertThat(succeeded(apply(yaml.toString(), ""))).endsWith("0 updated, 0 deleted, 96 unchanged\n");
         assertThat(succeeded(apply(exported, " --prune --yes"))).startsWith("0 created, 0 updated, 0 deleted");
     }
 

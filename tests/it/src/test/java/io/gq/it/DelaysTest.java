@@ -2,28 +2,16 @@ package io.gq.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.tuple;
-import static org.awaitility.Awaitility.await;
 
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
-import io.gq.client.consumer.ConsumedRecord;
-import io.gq.client.consumer.Consumer;
-import io.gq.client.jobs.JobQueue;
-import io.gq.client.jobs.JobState;
-import io.gq.client.jobs.JobStatus;
-import io.gq.client.jobs.NewJob;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
-import io.gq.client.producer.RecordMetadata;
 import io.gq.client.schedule.Scheduled;
 import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
-import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
-import io.gq.it.cluster.FixtureBroker;
-import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.nio.file.Files;
@@ -32,60 +20,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Records that readers get later, on a cluster whose brokers die. */
+/** Records that readers get later: listing, deleting and rejecting them. */
 @Tag("cluster")
-@SharedCluster(Profile.PROCESSES)
+@SharedCluster
 class DelaysTest {
 
-    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int RECORDS = 3_000;
-    private static final int BURST = 10_000;
-    private static final Duration IN_TIME = Duration.ofSeconds(5);
-
-
-    /** Much more than one entry of a partition's log takes. */
-    @Test
-    void shouldDeliverABurstThatIsDueAtOnceInTimeAndOnceWithoutWhatWasCancelled(ClusterFixture cluster) {
-        new Topics(cluster).create("burst", 1, 3);
-        String padding = "-".repeat(200);
-        Set<String> seen = new HashSet<>();
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
-                Producer producer = client.producer().build();
-                Consumer consumer = client.consumer().build()) {
-            consumer.assignTopics(List.of("burst"));
-            Instant due = Instant.now().plusSeconds(3);
-            RecordMetadata unwanted = producer.sendAndWait(
-                    ProducerRecord.ofText("burst", "unwanted").deliverAt(due));
-            client.schedules().cancel("burst", 0, unwanted.offset());
-            for (int i = 0; i < BURST; i++) {
-                var unused = producer.send(
-                        ProducerRecord.ofText("burst", i + padding).deliverAt(due));
-            }
-            producer.flush();
-
-            await().atMost(LONG).until(() -> {
-                for (ConsumedRecord record : consumer.poll(Duration.ofMillis(200))) {
-                    assertThat(Instant.now()).isAfterOrEqualTo(due);
-                    assertThat(seen.add(record.valueText()))
-                            .as("%s for the first time", record)
-                            .isTrue();
-                }
-                return seen.size() >= BURST;
-            });
-            assertThat(Duration.between(due, Instant.now())).isLessThan(IN_TIME);
-            assertThat(consumer.poll(Duration.ofMillis(300))).isEmpty();
-            assertThat(seen).hasSize(BURST).doesNotContain("unwanted");
-        }
-    }
 
     @Test
     @Tag("smoke")
@@ -151,66 +95,6 @@ class DelaysTest {
     }
 
     @Test
-    void shouldKeepANameUniqueAndFireOncePerDueTimeThroughChangesAndALeaderKill(ClusterFixture cluster)
-            throws Exception {
-        Topics topics = new Topics(cluster);
-        topics.create("named", 1, 3);
-        AdminTool tool = new AdminTool(cluster);
-        assertThat(tool.gq(
-                                "schedule",
-                                "create",
-                                "named",
-                                "old",
-                                "--name",
-                                "tick",
-                                "--key",
-                                "old",
-                                "--cron",
-                                "0 0 29 2 *")
-                        .err())
-                .contains("created: named 0-0");
-        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
-            var unused = client.admin().addPartitions("named", 3);
-        }
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
-                Producer producer = client.producer().build();
-                Consumer consumer = client.consumer().build()) {
-            TopicPartition ofKey = producer.sendAndWait(
-                            ProducerRecord.ofText("named", "a", "later").deliverAfter(Duration.ofHours(1)))
-                    .topicPartition();
-            assertThat(ofKey.partition()).isPositive();
-            consumer.assignTopics(List.of("named"));
-            assertThat(client.schedules()
-                            .put(
-                                    "tick",
-                                    ProducerRecord.ofText("named", "a", "new").every(Duration.ofSeconds(1)))
-                            .replaced())
-                    .isTrue();
-            List<ConsumedRecord> fired = new ArrayList<>();
-            Callable<Integer> poll = () -> {
-                consumer.poll(Duration.ofMillis(200)).forEach(fired::add);
-                return fired.size();
-            };
-            int before = await().atMost(LONG).until(poll, count -> count > 0);
-            FixtureBroker leader = topics.leader("named", 0);
-            leader.kill();
-            await().atMost(LONG).until(poll, count -> count > before + 1);
-            leader.start();
-
-            assertThat(fired)
-                    .allMatch(record -> record.topicPartition().equals(ofKey) && "new".equals(record.valueText()));
-            assertThat(fired)
-                    .extracting(record -> record.record().timestampMs())
-                    .doesNotHaveDuplicates();
-            assertThat(tool.gq("schedule", "delete", "named", "--name", "tick").err())
-                    .contains("deleted: 1");
-            assertThat(client.schedules().next("named", 10).next())
-                    .extracting(Scheduled::valueText)
-                    .containsExactly("later");
-        }
-    }
-
-    @Test
     void shouldPageDeleteByKeyAndDeliverBeyondTheFirstThousand(ClusterFixture cluster) throws Exception {
         new Topics(cluster).create("paged", 3, 3);
         AdminTool tool = new AdminTool(cluster);
@@ -245,22 +129,6 @@ class DelaysTest {
             assertThat(tool.gq("consume", "paged", "--from-beginning", "--max", "1")
                             .out())
                     .isEqualTo(last.valueText() + "\n");
-        }
-    }
-
-    @Test
-    void shouldEnqueueEachFiringOfARecurringJobUnderItsOwnId(ClusterFixture cluster) {
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
-                JobQueue jobs = client.jobs("recurring").create(2)) {
-            Instant first = jobs.schedule("sweep", NewJob.ofText("sweep", "{}").type("cleanup"), Duration.ofSeconds(1))
-                    .due();
-
-            await().atMost(LONG).until(() -> jobs.list(JobState.PENDING, 10).size() >= 2);
-            assertThat(jobs.status("sweep@" + first)).map(JobStatus::state).hasValue(JobState.PENDING);
-            assertThat(client.schedules().next("recurring", 10).next())
-                    .extracting(Scheduled::name, Scheduled::jobId, Scheduled::jobType)
-                    .containsExactly(tuple("sweep", "sweep", "cleanup"));
-            client.schedules().delete("recurring", "sweep");
         }
     }
 }

@@ -17,7 +17,6 @@ import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
-import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
@@ -27,13 +26,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Jobs on a running cluster, by the SDK and by {@code gq jobs}. */
 @Tag("cluster")
-@SharedCluster(Profile.PROCESSES)
+@SharedCluster
 class JobsTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -50,6 +45,17 @@ class JobsTest {
         Thread thread = new Thread(worker::run, "jobs");
         thread.start();
         return thread;
+    }
+
+    /** A worker learns of a cancellation, and reports progress, when it renews its leases after a third of their time. */
+    private static JobQueue createWithShortLease(GqClient client, String name, int partitions, QueueLimits limits) {
+        NewQueue queue = NewQueue.builder(name)
+                .jobs(true)
+                .limits(limits)
+                .lease(Duration.ofSeconds(9))
+                .build();
+        client.queues().createWithTopic(queue, partitions);
+        return client.jobs(name);
     }
 
     private static JobState state(JobQueue jobs, String id) {
@@ -105,7 +111,6 @@ class JobsTest {
         }
     }
 
-
     @Test
     void shouldCountALostAttemptOfAJobOnceAndRefuseItsLateCompletion(ClusterFixture cluster) {
         new Topics(cluster).create("leased", 1, 3, Map.of("deduplication_enabled", "true"));
@@ -145,7 +150,7 @@ class JobsTest {
     void shouldEndAJobThatIsCancelledOrTakesTooLong(ClusterFixture cluster) throws Exception {
         CountDownLatch began = new CountDownLatch(1);
         try (GqClient client = GqClient.connect(cluster.bootstrap());
-                JobQueue jobs = client.jobs("naps").create(1);
+                JobQueue jobs = createWithShortLease(client, "naps", 1, QueueLimits.NONE);
                 JobWorker worker = jobs.worker()
                         .handle("nap", job -> {
                             began.countDown();
@@ -188,7 +193,7 @@ class JobsTest {
         Map<String, Integer> most = new ConcurrentHashMap<>();
         CountDownLatch enough = new CountDownLatch(1);
         try (GqClient client = GqClient.connect(cluster.bootstrap());
-                JobQueue jobs = client.jobs("mails").create(2, QueueLimits.ofKeys(2));
+                JobQueue jobs = createWithShortLease(client, "mails", 2, QueueLimits.ofKeys(2));
                 JobWorker worker = jobs.worker()
                         .tags(List.of("eu"))
                         .handle(job -> {

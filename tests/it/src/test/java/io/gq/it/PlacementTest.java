@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.RawClient;
-import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.proto.v1.BrokerInfo;
 import io.gq.proto.v1.DescribeClusterRequest;
@@ -21,19 +20,38 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where replicas and leaders go. */
 @Tag("cluster")
-@SharedCluster
 class PlacementTest {
 
     private static final int HEAVY_BATCHES = 20;
     private static final int HEAVY_BATCH_BYTES = 900_000;
 
+    private static ClusterFixture cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = ClusterFixture.named("placement").start();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @AfterEach
+    void deleteTopics() {
+        new Topics(cluster).deleteAll();
+    }
+
     @Test
-    void shouldSpreadLeadersWhenTopicIsMade(ClusterFixture cluster) {
+    void shouldSpreadLeadersWhenTopicIsMade() {
         TopicInfo topic = new Topics(cluster).create("spread", 6, 3);
 
         Map<Integer, Long> preferred = topic.getPartitionsList().stream()
@@ -47,30 +65,30 @@ class PlacementTest {
     }
 
     @Test
-    void shouldEvenOutWhenBrokersAreUnequallyLoaded(ClusterFixture cluster) {
+    void shouldEvenOutWhenBrokersAreUnequallyLoaded() {
         Topics topics = new Topics(cluster);
-        awaitQuiet(cluster); // what comes in counts as load too
+        awaitQuiet(); // what comes in counts as load too
         // one replica each: every topic can only go to one broker, and should go to the emptiest
         for (int i = 0; i < 7; i++) {
             topics.create("lone-" + i, 1, 1);
         }
 
         IntSummaryStatistics replicas =
-                brokers(cluster).stream().mapToInt(BrokerInfo::getReplicas).summaryStatistics();
+                brokers().stream().mapToInt(BrokerInfo::getReplicas).summaryStatistics();
         assertThat(replicas.getMax() - replicas.getMin())
                 .as("replicas per broker: %s", replicas)
                 .isLessThanOrEqualTo(1);
 
         topics.create("wide", 5, 2);
 
-        replicas = brokers(cluster).stream().mapToInt(BrokerInfo::getReplicas).summaryStatistics();
+        replicas = brokers().stream().mapToInt(BrokerInfo::getReplicas).summaryStatistics();
         assertThat(replicas.getMax() - replicas.getMin())
                 .as("replicas per broker: %s", replicas)
                 .isLessThanOrEqualTo(1);
     }
 
     @Test
-    void shouldKeepAwayFromBrokerWhenItHoldsMoreBytes(ClusterFixture cluster) {
+    void shouldKeepAwayFromBrokerWhenItHoldsMoreBytes() {
         Topics topics = new Topics(cluster);
         FixtureBroker heavy =
                 cluster.node(topics.create("heavy", 1, 1).getPartitions(0).getReplicas(0));
@@ -99,7 +117,7 @@ class PlacementTest {
     }
 
     @Test
-    void shouldAnswerTheSameOnEveryBroker(ClusterFixture cluster) {
+    void shouldAnswerTheSameOnEveryBroker() {
         new Topics(cluster).create("known", 2, 3);
 
         await("every broker has the topic").atMost(Duration.ofSeconds(10)).untilAsserted(() -> {
@@ -124,7 +142,7 @@ class PlacementTest {
     }
 
     @Test
-    void shouldDescribeClusterOfThree(ClusterFixture cluster) {
+    void shouldDescribeClusterOfThree() {
         try (RawClient client = new RawClient(cluster.node(2).address())) {
             DescribeClusterResponse described =
                     client.admin().describeCluster(DescribeClusterRequest.getDefaultInstance());
@@ -139,7 +157,8 @@ class PlacementTest {
         }
     }
 
-    private static void awaitQuiet(ClusterFixture cluster) {
+    private static void awaitQuiet() {
+        cluster.advance(Duration.ofSeconds(15)); // longer than the window of the rate
         await("nothing comes in")
                 .atMost(Duration.ofSeconds(30))
                 .during(Duration.ofSeconds(1))
@@ -148,7 +167,7 @@ class PlacementTest {
                                 broker -> broker.metric("gq_produce_rate_bytes").orElse(1.0) == 0));
     }
 
-    private static List<BrokerInfo> brokers(ClusterFixture cluster) {
+    private static List<BrokerInfo> brokers() {
         try (RawClient client = new RawClient(cluster.node(1).address())) {
             return client.admin()
                     .describeCluster(DescribeClusterRequest.getDefaultInstance())

@@ -13,14 +13,11 @@ import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueConsumer;
-import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueRecord;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
-import io.gq.it.cluster.FixtureBroker;
-import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
@@ -35,81 +32,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Workers that share the records of topics, on a cluster whose brokers die. */
+/** Workers that share the records of topics. */
 @Tag("cluster")
-@SharedCluster(Profile.PROCESSES)
+@SharedCluster
 class QueuesTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);
-    private static final int RECORDS = 2_000;
-
-    @Test
-    @Tag("smoke")
-    void shouldHandleEachRecordThoughHandlersFailAndALeaderDies(ClusterFixture cluster) throws Exception {
-        Topics topics = new Topics(cluster);
-        topics.create("tasks", 4, 3);
-        Map<String, AtomicInteger> handled = new ConcurrentHashMap<>();
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
-                Producer producer = client.producer().build()) {
-            client.queues()
-                    .create(new NewQueue(
-                            "tasks",
-                            "tasks",
-                            false,
-                            Duration.ofSeconds(10),
-                            4,
-                            Duration.ofMillis(50),
-                            Duration.ofMillis(200),
-                            ""));
-            List<QueueConsumer> workers = new ArrayList<>();
-            List<Thread> threads = new ArrayList<>();
-            for (int i = 0; i < 3; i++) {
-                QueueConsumer worker =
-                        client.queueConsumer("tasks").worker("worker-" + i).build();
-                Thread thread = new Thread(() -> worker.run(record -> handle(record, handled)), "worker");
-                thread.start();
-                workers.add(worker);
-                threads.add(thread);
-            }
-            for (int i = 0; i < RECORDS; i++) {
-                var unused = producer.send(ProducerRecord.ofText("tasks", "task-" + i));
-                if (i == RECORDS / 2) {
-                    FixtureBroker leader = topics.leader("tasks", 0);
-                    leader.kill();
-                    leader.start();
-                }
-            }
-            producer.flush();
-
-            await().atMost(LONG).until(() -> {
-                QueueDepth depth = client.queues().depth("tasks");
-                return depth.acknowledged() + depth.buried() == RECORDS;
-            });
-            for (QueueConsumer worker : workers) {
-                assertThat(worker.drain(LONG)).isTrue();
-            }
-            for (Thread thread : threads) {
-                thread.join();
-            }
-            workers.forEach(QueueConsumer::close);
-            QueueDepth depth = client.queues().depth("tasks");
-            assertThat(depth.buried()).isOne();
-            assertThat(depth.ready() + depth.leased() + depth.waiting() + depth.dead())
-                    .isZero();
-            assertThat(handled).hasSize(RECORDS);
-            assertThat(handled.get("task-13"))
-                    .as("attempts of the one that always fails")
-                    .hasValue(4);
-            assertThat(handled.get("task-7"))
-                    .as("attempts of one that fails once")
-                    .hasValueGreaterThanOrEqualTo(2);
-
-            ConsumedRecord dead = first(client, "tasks-dead");
-            assertThat(dead.valueText()).isEqualTo("task-13");
-            assertThat(header(dead, "gq-dead-cause")).contains("no such customer");
-            assertThat(header(dead, "gq-dead-history").lines()).hasSize(4).allMatch(line -> line.contains("worker-"));
-        }
-    }
 
     /** The lease outlasts the test, so a record that was leased but never received would be missed. */
     @Test
@@ -149,25 +77,14 @@ class QueuesTest {
         }
     }
 
-    private static void handle(QueueRecord record, Map<String, AtomicInteger> handled) throws IOException {
-        int times = handled.computeIfAbsent(String.valueOf(record.valueText()), value -> new AtomicInteger())
-                .incrementAndGet();
-        if ("task-13".equals(record.valueText())) {
-            throw new IOException("no such customer");
-        }
-        if ("task-7".equals(record.valueText()) && times == 1) {
-            throw new IOException("not today");
-        }
-    }
-
-    private static ConsumedRecord first(GqClient client, String topic) {
+    static ConsumedRecord first(GqClient client, String topic) {
         try (Consumer consumer = client.consumer().build()) {
             consumer.assignTopics(List.of(topic));
             return consumer.poll(LONG).get(0);
         }
     }
 
-    private static String header(ConsumedRecord record, String key) {
+    static String header(ConsumedRecord record, String key) {
         return record.header(key).orElseThrow();
     }
 

@@ -19,6 +19,7 @@ import io.gq.it.cluster.Topics;
 import io.gq.it.load.Load;
 import io.gq.proto.v1.ReadLevel;
 import io.gq.proto.v1.ReplicaStatus;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,27 +57,35 @@ class RebuildTest {
     }
 
     @Test
-    void shouldBeRebuiltWhenMiddleOfSegmentIsCorrupt(ClusterFixture cluster) {
+    void shouldRebuildOneReplicaWithACorruptSegmentAndOneWithAMissingSegment(ClusterFixture cluster)
+            throws IOException {
         Topics topics = new Topics(cluster);
-        topics.create("rotten", 1, 3);
+        List<String> names = List.of("rotten", "holey");
+        names.forEach(name -> topics.create(name, 1, 3));
         List<String> markers = IntStream.range(0, 60)
                 .mapToObj(i -> "<" + UUID.randomUUID() + ">")
                 .toList();
         markers.forEach(marker -> topics.append("rotten", 0, bytes(marker + "y".repeat(5000))));
-        topics.awaitReplicasEqual("rotten");
-        FixtureBroker victim = topics.followers("rotten", 0).get(0);
-        String group = topics.groupId("rotten", 0);
-        victim.terminate(); // after a kill, the write-ahead log would repair the segment
-        Path segment = DataFiles.segments(victim.dataDir(), group).get(0);
+        IntStream.range(0, 30).forEach(i -> topics.append("holey", 0, bytes("record " + i)));
+        names.forEach(topics::awaitReplicasEqual);
+        FixtureBroker victim = topics.followers("rotten", 0).stream()
+                .filter(topics.followers("holey", 0)::contains)
+                .findFirst()
+                .orElseThrow();
+        String rotten = topics.groupId("rotten", 0);
+        String holey = topics.groupId("holey", 0);
+
+        victim.terminate(); // after a kill, the write-ahead log would repair the segments
+        Path segment = DataFiles.segments(victim.dataDir(), rotten).get(0);
         int at = DataFiles.indexOf(DataFiles.read(segment), bytes(markers.get(20)), 0);
         assertThat(at).as("place of a committed record").isPositive();
         DataFiles.flip(segment, at + 3);
-
+        Files.delete(DataFiles.segments(victim.dataDir(), holey).get(0));
         victim.start();
         victim.awaitReady();
 
-        topics.awaitReplicasEqual("rotten");
-        assertThat(DataFiles.ofGroup(victim.dataDir(), group))
+        names.forEach(topics::awaitReplicasEqual);
+        assertThat(DataFiles.ofGroup(victim.dataDir(), rotten))
                 .as("files with the damaged record, whole again, on broker " + victim.node())
                 .filteredOn(file -> DataFiles.indexOf(DataFiles.read(file), bytes(markers.get(20)), 0) >= 0)
                 .hasSize(1);
@@ -84,27 +93,9 @@ class RebuildTest {
             assertThat(client.dump("rotten", 0, ReadLevel.READ_LEVEL_COMMITTED).rows())
                     .hasSize(60);
         }
-        assertThat(victim.output()).as("reported").containsIgnoringCase("damaged");
-    }
-
-    @Test
-    void shouldBeRebuiltWhenSegmentIsMissing(ClusterFixture cluster) throws Exception {
-        Topics topics = new Topics(cluster);
-        topics.create("holey", 1, 3);
-        for (int i = 0; i < 30; i++) {
-            topics.append("holey", 0, bytes("record " + i));
-        }
-        topics.awaitReplicasEqual("holey");
-        FixtureBroker victim = topics.followers("holey", 0).get(0);
-        victim.terminate(); // after a kill, the write-ahead log would restore the segment
-        Files.delete(
-                DataFiles.segments(victim.dataDir(), topics.groupId("holey", 0)).get(0));
-
-        victim.start();
-        victim.awaitReady();
-
-        topics.awaitReplicasEqual("holey");
-        assertThat(victim.output()).as("reported").containsIgnoringCase("damaged");
+        assertThat(victim.output())
+                .containsPattern("damaged.* group=" + rotten)
+                .containsPattern("damaged.* group=" + holey);
     }
 
     @Test

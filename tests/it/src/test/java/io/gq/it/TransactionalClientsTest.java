@@ -8,27 +8,21 @@ import static org.awaitility.Awaitility.await;
 import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
-import io.gq.client.consumer.Consumer;
-import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.TransactionalProducer;
 import io.gq.client.transaction.TransactionDescription;
-import io.gq.client.transaction.TransactionalProcessor;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
-import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 /** Transactions through the SDK and the command line. */
 @Tag("cluster")
 @Timeout(180)
-@SharedCluster(Profile.PROCESSES)
+@SharedCluster
 class TransactionalClientsTest {
 
     private static final Duration LONG = Duration.ofSeconds(90);
@@ -88,8 +82,8 @@ class TransactionalClientsTest {
         assertThat(client.groups().describe(id).offsets()).containsEntry(new TopicPartition(TOPIC, 0), 1L);
         write(producer, "open");
 
-        assertThat(read(TOPIC)).containsExactly("committed", "committed");
-        assertThat(read(TOPIC, "--partition", "1", "--isolation", "read_uncommitted"))
+        assertThat(read(cluster, TOPIC)).containsExactly("committed", "committed");
+        assertThat(read(cluster, TOPIC, "--partition", "1", "--isolation", "read_uncommitted"))
                 .containsExactly("aborted", "incomplete", "committed", "open");
         producer.close();
         assertThat(client.transactions().list(new TopicPartition(TOPIC, 0))).isEmpty();
@@ -116,7 +110,7 @@ class TransactionalClientsTest {
             }
             assertThat(codeOf(slow::commit)).isEqualTo(ErrorCode.TRANSACTION_ABORTED);
         }
-        assertThat(read(TOPIC)).containsExactly("successor", "successor");
+        assertThat(read(cluster, TOPIC)).containsExactly("successor", "successor");
     }
 
     @Test
@@ -144,68 +138,16 @@ class TransactionalClientsTest {
 
         write(producer, "third");
         producer.commit();
-        assertThat(read(TOPIC)).containsExactly("third", "third");
+        assertThat(read(cluster, TOPIC)).containsExactly("third", "third");
         assertThat(new AdminTool(cluster).run("abort-transaction", "nobody").err())
                 .contains("nobody");
     }
 
-    @Test
-    void shouldProcessEveryRecordOnceDespiteAFailureARebalanceAndAKilledCoordinator() {
-        new Topics(cluster).create("copies", 2, 3);
-        List<String> values = IntStream.range(0, 200).mapToObj(i -> "v" + i).toList();
-        try (Producer producer = client.producer().build()) {
-            for (int i = 0; i < values.size(); i++) {
-                var unused = producer.send(record(i % 2, values.get(i)));
-            }
-        }
-        AtomicBoolean failing = new AtomicBoolean(true);
-        TransactionalProcessor first = processor(id, failing);
-        await().pollInSameThread()
-                .atMost(LONG)
-                .untilAsserted(() -> assertThatThrownBy(() -> first.process(Duration.ofSeconds(1)))
-                        .hasMessage("cannot transform"));
-        failing.set(false);
-        AtomicInteger processed = new AtomicInteger();
-        processUntil(30, processed, first);
-        TransactionalProcessor second = processor(id + "-second", failing);
-        processUntil(90, processed, first, second);
-        coordinator().kill();
-        processUntil(values.size(), processed, first, second);
-
-        assertThat(read("copies")).containsExactlyInAnyOrderElementsOf(values);
-        assertThat(client.groups().describe(id).offsets().values()).containsExactly(100L, 100L);
-    }
-
-    private TransactionalProcessor processor(String transactionalId, AtomicBoolean failing) {
-        TransactionalProducer producer = client.producer().buildTransactional(transactionalId);
-        Consumer consumer = client.consumer()
-                .commitInterval(Duration.ZERO)
-                .pollRecordsMax(10)
-                .build();
-        consumer.subscribe(id, List.of(TOPIC));
-        return new TransactionalProcessor(consumer, producer, record -> {
-            if (failing.get()) {
-                throw new IllegalStateException("cannot transform");
-            }
-            return List.of(ProducerRecord.ofText("copies", record.valueText(), record.valueText()));
-        });
-    }
-
-    private static void processUntil(int goal, AtomicInteger processed, TransactionalProcessor... processors) {
-        await().pollInSameThread()
-                .pollInterval(Duration.ofMillis(1))
-                .atMost(LONG)
-                .until(() -> {
-                    Stream.of(processors).forEach(each -> processed.addAndGet(each.process(Duration.ofMillis(20))));
-                    return processed.get() >= goal;
-                });
-    }
-
     private void assertOneTransactionIsOpen() {
-        assertThat(coordinator().metric("gq_transactions_open")).hasValue(1.0);
+        assertThat(coordinator(cluster, id).metric("gq_transactions_open")).hasValue(1.0);
     }
 
-    private FixtureBroker coordinator() {
+    static FixtureBroker coordinator(ClusterFixture cluster, String id) {
         Topics topics = new Topics(cluster);
         int shards = topics.info(CoordinatorTopic.NAME).getPartitionsCount();
         return topics.leader(CoordinatorTopic.NAME, CoordinatorTopic.shardOf(id, shards));
@@ -227,7 +169,7 @@ class TransactionalClientsTest {
         return catchThrowableOfType(GqException.class, call::run).code();
     }
 
-    private List<String> read(String topic, String... options) {
+    static List<String> read(ClusterFixture cluster, String topic, String... options) {
         String[] arguments = Stream.concat(
                         Stream.of("consume", topic, "--from-beginning", "--exit-at-end", "--timeout", "60s"),
                         Stream.of(options))

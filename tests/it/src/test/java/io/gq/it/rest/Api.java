@@ -102,8 +102,10 @@ record Api(int port) {
     long apply(String path, JsonNode plan) {
         String operation = "/operations/"
                 + post(202, path, "{'approved':" + plan + "}").get("id").asText();
-        awaitValue(operation, "/state", "completed");
-        return get(operation).get("done").asLong();
+        eventually(() -> assertThat(get(operation).get("state").asText()).isNotEqualTo("running"));
+        JsonNode ended = get(operation);
+        assertThat(ended.get("state").asText()).as(ended.toString()).isEqualTo("completed");
+        return ended.get("done").asLong();
     }
 
     Stream<String> events(String query, String lastId) {

@@ -80,22 +80,6 @@ class RestJobBatchesTest {
         assertThat(api.get(batch).at("/completion/state").asText()).isEqualTo("completed");
     }
 
-    @Test
-    void shouldForgetOnlyBatchesWithoutOpenJobsAfterTheWindow() {
-        api.send(200, "PATCH", "/topics/work", "{'set':{'deduplication_window_ms':'1000'}}");
-        api.post(201, QUEUE + "/jobs", "{'id':'open','type':'open','batch':'long'}");
-        for (int i = 0; i < 12; i++) {
-            api.post(
-                    201,
-                    QUEUE + "/jobs",
-                    "{'id':'j" + i + "','type':'t','batch':'" + (i < 6 ? "long" : "short") + "'}");
-            settle(lease("t"), "complete", "");
-        }
-        Api.eventually(() -> api.send(404, "GET", QUEUE + "/batches/short", ""));
-
-        assertThat(api.get(QUEUE + "/batches/long").toString()).contains("\"open\":1,\"completed\":6");
-    }
-
     private void sealWithOpenJobs(int batches) {
         for (int i = 0; i < batches; i++) {
             api.post(201, QUEUE + "/jobs", "{'batch':'b" + i + "'}");

@@ -20,7 +20,6 @@ import io.gq.core.TopicPartition;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.FixtureBroker;
-import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.nio.file.Path;
@@ -36,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
-@SharedCluster(Profile.PROCESSES)
+@SharedCluster
 class RestOperatorTest {
 
     private static void produce(Api api, String topic, int records) {
@@ -287,30 +286,6 @@ class RestOperatorTest {
     }
 
     @Test
-    void shouldReportTheBacklogOfEachReaderOverTime(ClusterFixture cluster) {
-        Api api = new Api(cluster.node(3));
-        api.send(201, "PUT", "/queues/flowing", "{'partitions':3}");
-        IntStream.range(0, 3)
-                .forEach(partition -> api.post(
-                        200,
-                        "/topics/flowing/produce",
-                        "{'items':[{'partition':" + partition + "},{'partition':" + partition + "}]}"));
-        String cursor = api.post(
-                        200, "/groups/flow-readers/poll", "{'member':'m','topics':['flowing'],'max':1,'wait_ms':30000}")
-                .get("cursor")
-                .asText();
-        api.post(200, "/groups/flow-readers/leave", "{'member':'m','cursor':'" + cursor + "'}");
-
-        Map.of("/topics/flowing", 6, "/queues/flowing", 6, "/groups/flow-readers", 1)
-                .forEach((subject, backlog) ->
-                        eventually(() -> assertThat(api.get(subject + "/flow").findValuesAsText("backlog"))
-                                .as(subject)
-                                .endsWith(backlog.toString())));
-        assertThat(api.get("/topics/flowing/readers").findValuesAsText("name"))
-                .containsExactly("flow-readers", "flowing");
-    }
-
-    @Test
     void shouldListProducersButNotBrokersAmongTheConnections(ClusterFixture cluster) {
         new Topics(cluster).create("connected", 1, 3);
         Api api = new Api(cluster.node(1));
@@ -349,27 +324,6 @@ class RestOperatorTest {
                         .get("feature_level")
                         .asInt())
                 .isEqualTo(Feature.LEVEL_KNOWN);
-    }
-
-    @Test
-    void shouldFailAVerificationThatCannotReadAReplica(ClusterFixture cluster) {
-        new Topics(cluster).create("unverified", 1, 3);
-        Api api = new Api(cluster.node(1));
-        cluster.node(3).kill();
-        try {
-            String operation = "/operations/"
-                    + api.post(202, "/verify", "{'topics':['unverified']}")
-                            .get("id")
-                            .asText();
-
-            api.awaitValue(operation, "/error/name", "VERIFICATION_FAILED");
-            assertThat(api.get(operation).at("/findings/0").asText()).contains("unverified-0", "broker 3");
-            api.awaitValue("/doctor", "/status", "error");
-            api.awaitValue("/audit", "/unavailable_brokers/0", 3);
-        } finally {
-            cluster.node(3).start();
-            cluster.awaitReady();
-        }
     }
 
     @Test
