@@ -1,13 +1,10 @@
 package io.gq.arch;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
-import com.tngtech.archunit.core.domain.JavaMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,12 +13,14 @@ import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The messages, fields, enum values and calls of all proto files, one per line. */
 final class ProtocolSurface {
 
     private static final Path SOURCES = Code.ROOT.resolve("proto/src/main/proto");
+    private static final Pattern WORD_START = Pattern.compile("(?:^|_)([a-z])");
 
     private ProtocolSurface() {}
 
@@ -36,23 +35,25 @@ final class ProtocolSurface {
     }
 
     private static List<FileDescriptor> files() throws IOException {
-        List<FileDescriptor> files = Code.MAIN.stream()
-                .flatMap(type -> type.tryGetMethod("getDescriptor").stream())
-                .filter(method -> method.getRawReturnType().isEquivalentTo(FileDescriptor.class))
-                .map(ProtocolSurface::descriptor)
-                .toList();
         try (Stream<Path> sources = Files.walk(SOURCES)) {
-            assertThat(files.stream().map(file -> SOURCES.resolve(file.getName())))
-                    .containsExactlyInAnyOrderElementsOf(
-                            sources.filter(file -> file.toString().endsWith(".proto"))
-                                    .toList());
+            return sources.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".proto"))
+                    .map(ProtocolSurface::descriptor)
+                    .toList();
         }
-        return files;
     }
 
-    private static FileDescriptor descriptor(JavaMethod getter) {
+    /** The generator names a file's class after the file, and adds a suffix if a message or service has that name. */
+    private static FileDescriptor descriptor(String file) {
+        String name = "io.gq.proto.v1."
+                + WORD_START
+                        .matcher(file.replace(".proto", ""))
+                        .replaceAll(start -> start.group(1).toUpperCase(Locale.ROOT));
+        Module module = ProtocolSurface.class.getModule();
         try {
-            return (FileDescriptor) getter.reflect().invoke(null);
+            Class<?> suffixed = Class.forName(module, name + "OuterClass");
+            Class<?> type = suffixed == null ? Class.forName(name) : suffixed;
+            return (FileDescriptor) type.getMethod("getDescriptor").invoke(null);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
