@@ -13,6 +13,8 @@
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId></dependency>
     <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
+    <!-- Not Bouncy Castle: Netty would find it, and then parse keys differently in tests than in the product. -->
+    <dependency><groupId>org.wildfly.security</groupId><artifactId>wildfly-elytron-x500-cert</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><version>${junit.version}</version></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>compile</scope></dependency>
   </dependencies>

@@ -3,84 +3,99 @@ package io.gq.testing;
 import io.gq.core.tls.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigInteger;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
+import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.security.auth.x500.X500Principal;
+import org.wildfly.security.x500.GeneralName;
+import org.wildfly.security.x500.cert.BasicConstraintsExtension;
+import org.wildfly.security.x500.cert.SubjectAlternativeNamesExtension;
+import org.wildfly.security.x500.cert.X509CertificateBuilder;
 
-/** Self-signed certificates made by the JDK's keytool, as PEM files in a directory; the file of authorities names all of them. */
+/** Self-signed certificates as PEM files in a directory; the file of authorities names all of them. */
 public final class TestCertificates {
 
-    private static final String PASSWORD = "changeit";
+    /**
+     * System properties for a JVM that uses these certificates. Each TLS context passes its key through a key store in memory, whose default
+     * encryption takes about 200 ms.
+     */
+    public static final Map<String, String> FAST_KEY_STORES =
+            Map.of("keystore.pkcs12.keyPbeIterationCount", "1");
+
+    private static final char[] PASSWORD = "changeit".toCharArray();
+
+    static {
+        FAST_KEY_STORES.forEach(System::setProperty);
+    }
 
     private final Path dir;
+    private final Map<String, KeyStore.PrivateKeyEntry> entries = new HashMap<>();
 
     private TestCertificates(Path dir) {
         this.dir = dir;
     }
 
-    /** @param names common names; every certificate is good for localhost and 127.0.0.1 */
-    public static TestCertificates make(Path dir, String... names)
-            throws IOException, InterruptedException, GeneralSecurityException {
+    /** @param names common names; every certificate is valid for two days, for localhost and 127.0.0.1 */
+    public static TestCertificates make(Path dir, String... names) throws IOException, GeneralSecurityException {
         return make("EC", dir, names);
     }
 
-    /** @param algorithm of the keys, as keytool names it */
+    /** @param algorithm of the keys: {@code EC} or {@code RSA} */
     public static TestCertificates make(String algorithm, Path dir, String... names)
-            throws IOException, InterruptedException, GeneralSecurityException {
+            throws IOException, GeneralSecurityException {
+        boolean elliptic = algorithm.equals("EC");
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(elliptic ? 256 : 2048);
         TestCertificates made = new TestCertificates(dir);
         StringBuilder authorities = new StringBuilder();
         for (String name : names) {
-            Path store = dir.resolve(name + ".p12");
-            Process keytool = new ProcessBuilder(List.of(
-                            Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                    .toString(),
-                            "-genkeypair",
-                            "-alias",
-                            name,
-                            "-keyalg",
-                            algorithm,
-                            "-dname",
-                            "CN=" + name + ",O=gq",
-                            "-ext",
-                            "SAN=dns:localhost,ip:127.0.0.1",
-                            "-ext",
-                            "BC:critical=ca:true",
-                            "-validity",
-                            "2",
-                            "-storetype",
-                            "PKCS12",
-                            "-keystore",
-                            store.toString(),
-                            "-storepass",
-                            PASSWORD))
-                    .redirectErrorStream(true)
-                    .redirectOutput(dir.resolve(name + ".out").toFile())
-                    .start();
-            // The simulation runs at a low priority beside other tests.
-            if (!keytool.waitFor(3, TimeUnit.MINUTES) || keytool.exitValue() != 0) {
-                throw new IOException("keytool failed: " + Files.readString(dir.resolve(name + ".out")));
-            }
-            KeyStore keys = load(store);
-            String certificate = pem("CERTIFICATE", keys.getCertificate(name).getEncoded());
-            authorities.append(certificate);
-            Files.writeString(made.certFile(name), certificate);
+            KeyPair keys = generator.generateKeyPair();
+            Certificate certificate = selfSigned(name, keys, elliptic ? "SHA256withECDSA" : "SHA256withRSA");
+            made.entries.put(name, new KeyStore.PrivateKeyEntry(keys.getPrivate(), new Certificate[] {certificate}));
+            String text = pem("CERTIFICATE", certificate.getEncoded());
+            authorities.append(text);
+            Files.writeString(made.certFile(name), text);
             Files.writeString(
-                    made.keyFile(name),
-                    pem("PRIVATE KEY", keys.getKey(name, PASSWORD.toCharArray()).getEncoded()));
+                    made.keyFile(name), pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
         }
         Files.writeString(made.caFile(), authorities);
         return made;
+    }
+
+    private static Certificate selfSigned(String name, KeyPair keys, String signature) throws GeneralSecurityException {
+        X500Principal subject = new X500Principal("CN=" + name + ",O=gq");
+        ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
+        return new X509CertificateBuilder()
+                .setSubjectDn(subject)
+                .setIssuerDn(subject)
+                .setSerialNumber(new BigInteger(64, new SecureRandom()).add(BigInteger.ONE))
+                .setNotValidBefore(now)
+                .setNotValidAfter(now.plusDays(2))
+                .addExtension(new SubjectAlternativeNamesExtension(
+                        false, List.of(new GeneralName.DNSName("localhost"), new GeneralName.IPAddress("127.0.0.1"))))
+                .addExtension(new BasicConstraintsExtension(true, true, -1))
+                .setPublicKey(keys.getPublic())
+                .setSigningKey(keys.getPrivate())
+                .setSignatureAlgorithmName(signature)
+                .build();
     }
 
     public Path certFile(String name) {
@@ -110,8 +125,7 @@ public final class TestCertificates {
 
     /** For a connection of the JDK's own that trusts all of these certificates and shows one of them. */
     public SSLContext context(String name) throws IOException, GeneralSecurityException {
-        KeyStore anchors = KeyStore.getInstance("PKCS12");
-        anchors.load(null, null);
+        KeyStore anchors = emptyStore();
         try (InputStream in = Files.newInputStream(caFile())) {
             int count = 0;
             for (Certificate certificate :
@@ -122,18 +136,18 @@ public final class TestCertificates {
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(anchors);
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(load(dir.resolve(name + ".p12")), PASSWORD.toCharArray());
+        KeyStore own = emptyStore();
+        own.setEntry(name, entries.get(name), new KeyStore.PasswordProtection(PASSWORD));
+        keys.init(own, PASSWORD);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
         return context;
     }
 
-    private static KeyStore load(Path store) throws IOException, GeneralSecurityException {
-        KeyStore keys = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(store)) {
-            keys.load(in, PASSWORD.toCharArray());
-        }
-        return keys;
+    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        return store;
     }
 
     private static String pem(String type, byte[] bytes) {

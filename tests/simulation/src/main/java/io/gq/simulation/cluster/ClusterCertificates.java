@@ -21,7 +21,7 @@ public final class ClusterCertificates {
     private final Path directory;
     private @Nullable TestCertificates certificates;
 
-    /** The files are created in the directory on first use, which takes about a second. */
+    /** The files are created in the directory on first use. */
     public ClusterCertificates(Path directory) {
         this.directory = directory;
     }
@@ -73,7 +73,7 @@ public final class ClusterCertificates {
                 Files.writeString(passwordFile(), Superuser.PASSWORD);
                 // Each start of a broker matches keys to certificates, which only for RSA needs no signature.
                 certificates = TestCertificates.make("RSA", directory, BROKER, Superuser.NAME);
-            } catch (IOException | InterruptedException | GeneralSecurityException e) {
+            } catch (IOException | GeneralSecurityException e) {
                 throw new IllegalStateException("Cannot create certificates in " + directory + ".", e);
             }
         }
