@@ -8,12 +8,13 @@ import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.core.security.Acl;
-import io.gq.core.security.AclFilter;
-import io.gq.core.security.Operation;
-import io.gq.core.security.Resource;
 import io.gq.core.security.Token;
 import io.gq.core.security.User;
+import io.gq.proto.v1.AclBinding;
+import io.gq.proto.v1.DeleteAclsRequest;
+import io.gq.proto.v1.SecurityGrpc;
 import io.gq.testing.TestCertificates;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * A cluster in enforced mode, with the superuser {@code admin}. Its gRPC and Raft listeners use TLS, and client certificates are optional. The
@@ -47,7 +49,8 @@ public final class SecureCluster implements AutoCloseable {
 
     private SecureCluster(ClusterFixture.Builder builder) throws Exception {
         cluster = builder.build();
-        keys = Files.createDirectory(cluster.dir().resolve("keys"));
+        // RawClient caches its TLS contexts by file name, and a later cluster may have the same directory.
+        keys = Files.createTempDirectory(cluster.dir(), "keys");
         certificates = TestCertificates.make(keys, BROKER, CLIENT);
         cluster.brokers().forEach(this::secure);
         admin = connect(ADMIN);
@@ -73,6 +76,9 @@ public final class SecureCluster implements AutoCloseable {
     /** Starts the brokers that are not running, and waits until each accepts the admin's login. */
     public void startAll() {
         cluster.startAll();
+        try (GqClient client = connect(ADMIN)) {
+            patiently().ignoreException(GqException.class).untilAsserted(client.security()::status);
+        }
         awaitPropagation();
     }
 
@@ -131,23 +137,25 @@ public final class SecureCluster implements AutoCloseable {
 
     /** Waits until every running broker has applied the changes made so far. */
     public void awaitPropagation() {
-        List<GqClient> clients = cluster.brokers().stream()
-                .filter(FixtureBroker::alive)
-                .map(broker -> anonymous()
-                        .bootstrap(broker.address())
-                        .credentials(Credentials.password(ADMIN, password(ADMIN)))
-                        .build())
-                .toList();
-        try {
-            // A broker responds to a deletion only once it has the controller's latest image.
-            AclFilter nothing = AclFilter.of(Acl.allow("nobody", Operation.READ, Resource.topic("nothing")));
-            clients.forEach(client -> await().atMost(PATIENCE)
-                    .pollDelay(Duration.ZERO)
-                    .ignoreException(GqException.class)
-                    .until(() -> client.security().deleteAcls(List.of(nothing)).isEmpty()));
-        } finally {
-            clients.forEach(GqClient::close);
+        cluster.brokers().stream().filter(FixtureBroker::alive).forEach(SecureCluster::awaitLatestImage);
+    }
+
+    /** A broker responds to a deletion only once it has the controller's latest image. */
+    private static void awaitLatestImage(FixtureBroker broker) {
+        DeleteAclsRequest nothing = DeleteAclsRequest.newBuilder()
+                .addFilters(AclBinding.newBuilder().setPrincipal("User:nobody").setName("nothing"))
+                .build();
+        try (RawClient client = broker.connect()) {
+            patiently()
+                    .ignoreException(StatusRuntimeException.class)
+                    .untilAsserted(() -> SecurityGrpc.newBlockingStub(client.channel())
+                            .withDeadlineAfter(PATIENCE)
+                            .deleteAcls(nothing));
         }
+    }
+
+    private static ConditionFactory patiently() {
+        return await().atMost(PATIENCE).pollDelay(Duration.ZERO);
     }
 
     /** A builder that trusts the brokers and has no credentials. */
@@ -156,9 +164,11 @@ public final class SecureCluster implements AutoCloseable {
     }
 
     public GqClient connect(String user) {
-        return anonymous()
-                .credentials(Credentials.password(user, password(user)))
-                .build();
+        return connect(Credentials.password(user, password(user)));
+    }
+
+    public GqClient connect(Credentials credentials) {
+        return anonymous().credentials(credentials).build();
     }
 
     /** Connects with the certificate of {@link #BROKER} or {@link #CLIENT}. */
