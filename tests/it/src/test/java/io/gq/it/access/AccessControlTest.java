@@ -1,8 +1,8 @@
 package io.gq.it.access;
 
-import static io.gq.it.access.SecuredCluster.PATIENCE;
-import static io.gq.it.access.SecuredCluster.SECRET;
-import static io.gq.it.access.SecuredCluster.VAULT;
+import static io.gq.it.access.Vault.PATIENCE;
+import static io.gq.it.access.Vault.SECRET;
+import static io.gq.it.access.Vault.VAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,7 +20,6 @@ import io.gq.proto.v1.ListTokensRequest;
 import io.gq.proto.v1.ListUsersRequest;
 import io.gq.testing.TestProvider;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -105,19 +103,16 @@ class AccessControlTest {
             "OffsetForLeaderEpoch");
 
     private static final TestProvider provider = new TestProvider(InstantSource.system());
-    private static SecuredCluster cluster;
+    private static Vault vault;
     private static final List<Call> calls = new ArrayList<>();
 
     @BeforeAll
-    static void start(@TempDir Path keys) throws Exception {
-        cluster = new SecuredCluster(keys);
-        cluster.populate();
-        cluster.trust(provider, provider.issuer("corp"));
+    static void start() throws Exception {
+        vault = Vault.start();
+        vault.trust(provider, provider.issuer("corp"));
         for (int node = 1; node <= 2; node++) {
             for (Door door : List.of(
-                    new GrpcDoor(cluster, cluster.channel(node)),
-                    new KafkaDoor(cluster, node),
-                    new HttpDoor(cluster, node))) {
+                    new GrpcDoor(vault, vault.channel(node)), new KafkaDoor(vault, node), new HttpDoor(vault, node))) {
                 calls.addAll(door.calls());
             }
         }
@@ -125,7 +120,7 @@ class AccessControlTest {
 
     @AfterAll
     static void stop() {
-        cluster.close();
+        vault.close();
         provider.close();
     }
 
@@ -153,10 +148,10 @@ class AccessControlTest {
 
     private static List<Object> state() {
         List<Object> state = new ArrayList<>(List.of(
-                cluster.security().listUsers(ListUsersRequest.getDefaultInstance()),
-                cluster.security().listTokens(ListTokensRequest.getDefaultInstance()),
-                cluster.security().listQuotas(ListQuotasRequest.getDefaultInstance()),
-                cluster.security().listTenants(ListTenantsRequest.getDefaultInstance())));
+                vault.security().listUsers(ListUsersRequest.getDefaultInstance()),
+                vault.security().listTokens(ListTokensRequest.getDefaultInstance()),
+                vault.security().listQuotas(ListQuotasRequest.getDefaultInstance()),
+                vault.security().listTenants(ListTenantsRequest.getDefaultInstance())));
         Stream.of(
                         "/topics/vault/records",
                         "/topics/vault/schedules",
@@ -166,7 +161,7 @@ class AccessControlTest {
                         "/acls",
                         "/issuers",
                         "/settings")
-                .forEach(path -> state.add(cluster.admin("GET", path, "").replaceAll("_ms\":\\d+", "")));
+                .forEach(path -> state.add(vault.admin("GET", path, "").replaceAll("_ms\":\\d+", "")));
         return state;
     }
 
@@ -186,7 +181,7 @@ class AccessControlTest {
         Set<String> revealing = new HashSet<>();
         for (Call call : calls) {
             if (FILTERED.contains(call.name())
-                    && call.sender().send(cluster.adminToken()).text().contains(VAULT)) {
+                    && call.sender().send(vault.adminToken()).text().contains(VAULT)) {
                 revealing.add(call.name());
             }
         }
@@ -202,12 +197,12 @@ class AccessControlTest {
 
     @Test
     void shouldServeNothingToAUserWithoutPermissions() throws Exception {
-        assertServesNothing(cluster.user("stranger"));
+        assertServesNothing(vault.user("stranger"));
     }
 
     @Test
     void shouldServeNothingToAProvidersUserWhoIsNamedLikeLocalOnes() throws Exception {
-        cluster.bind("Role:keepers", Permission.ALLOW, Operation.ALL, ResourceType.TOPIC, VAULT);
+        vault.bind("Role:keepers", Permission.ALLOW, Operation.ALL, ResourceType.TOPIC, VAULT);
 
         assertServesNothing(provider.token("admin", claims -> claims.put("groups", List.of("keepers"))));
     }
@@ -218,11 +213,11 @@ class AccessControlTest {
         for (ResourceType type :
                 List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID, ResourceType.CLUSTER)) {
             String name = type == ResourceType.CLUSTER ? Resource.CLUSTER.name() : "*";
-            cluster.bind("Role:corp:suspended", Permission.DENY, Operation.ALL, type, name);
-            cluster.grant("corp:mallory", Operation.ALL, type, name);
+            vault.bind("Role:corp:suspended", Permission.DENY, Operation.ALL, type, name);
+            vault.grant("corp:mallory", Operation.ALL, type, name);
         }
         await().atMost(PATIENCE)
-                .until(() -> cluster.send(2, provider.token("mallory"), "GET", "/cluster", "")
+                .until(() -> vault.send(2, provider.token("mallory"), "GET", "/cluster", "")
                         .startsWith("200"));
 
         assertServesNothing(provider.token("mallory", claims -> claims.put("groups", List.of("staff", "suspended"))));
@@ -230,12 +225,12 @@ class AccessControlTest {
 
     @Test
     void shouldApplyAProvidersRolesOnTheBrokerThatLeadsAndOnTheOneThatForwards() {
-        cluster.bind("Role:corp:auditors", Permission.ALLOW, Operation.READ, ResourceType.TOPIC, VAULT);
+        vault.bind("Role:corp:auditors", Permission.ALLOW, Operation.READ, ResourceType.TOPIC, VAULT);
         String token = provider.token("ann", claims -> claims.put("groups", List.of("auditors")));
 
         for (int node : List.of(1, 2)) {
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(cluster.send(node, token, "GET", "/topics/vault/records", ""))
+                    .untilAsserted(() -> assertThat(vault.send(node, token, "GET", "/topics/vault/records", ""))
                             .contains(SECRET));
         }
     }
@@ -253,12 +248,12 @@ class AccessControlTest {
     @ParameterizedTest
     @ValueSource(strings = {"viewer", "corp:viewer"})
     void shouldNeitherReadNorChangeForAUserWhoMayOnlyDescribe(String user) throws Exception {
-        String token = user.equals("viewer") ? cluster.user(user) : provider.token("viewer");
+        String token = user.equals("viewer") ? vault.user(user) : provider.token("viewer");
         Stream.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
-                .forEach(type -> cluster.grant(user, Operation.DESCRIBE, type, VAULT));
-        cluster.grant(user, Operation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER.name());
+                .forEach(type -> vault.grant(user, Operation.DESCRIBE, type, VAULT));
+        vault.grant(user, Operation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER.name());
         await().atMost(PATIENCE)
-                .until(() -> cluster.send(2, token, "GET", "/cluster", "").startsWith("200"));
+                .until(() -> vault.send(2, token, "GET", "/cluster", "").startsWith("200"));
 
         assertThat(violations(
                         token,
@@ -270,79 +265,79 @@ class AccessControlTest {
 
     @Test
     void shouldShowConnectionsAndTheAuditLogOnlyToOperators() throws Exception {
-        String token = cluster.user("watcher");
-        cluster.grant("watcher", Operation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER.name());
+        String token = vault.user("watcher");
+        vault.grant("watcher", Operation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER.name());
         await().atMost(PATIENCE)
-                .until(() -> cluster.send(1, token, "GET", "/cluster", "").startsWith("200"));
+                .until(() -> vault.send(1, token, "GET", "/cluster", "").startsWith("200"));
 
         for (String path : List.of("/connections", "/audit", "/audit?after=2_0-0", "/doctor")) {
-            assertThat(cluster.send(1, token, "GET", path, "")).as(path).startsWith("403");
+            assertThat(vault.send(1, token, "GET", path, "")).as(path).startsWith("403");
         }
         await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(cluster.admin("GET", "/audit?event=denial&principal=watcher", ""))
+                .untilAsserted(() -> assertThat(vault.admin("GET", "/audit?event=denial&principal=watcher", ""))
                         .contains("\"resource\":\"cluster\""));
-        assertThat(cluster.admin("GET", "/connections?q=admin", "")).contains("\"principal\":\"user:admin\"");
+        assertThat(vault.admin("GET", "/connections?q=admin", "")).contains("\"principal\":\"user:admin\"");
     }
 
     @Test
     void shouldManageAUserFromItsCreationToItsDeletionOverRest() throws Exception {
         String acl =
                 "{'items':[{'principal':'Role:clerks','operation':'read','resource_type':'topic','name':'vau','pattern':'prefixed'}]}";
-        cluster.admin("PUT", "/tenants/shop", "{'topics_max':3}");
-        String password = cluster.adminInBrowser(
+        vault.admin("PUT", "/tenants/shop", "{'topics_max':3}");
+        String password = vault.adminInBrowser(
                         "POST", "/users", "{'name':'clerk-ada','roles':['clerks'],'generate_password':true}")
                 .replaceAll(".*\"(\\w{32})\".*", "$1");
-        String token = cluster.adminInBrowser("POST", "/tokens", "{'owner':'clerk-ada','description':'till'}")
+        String token = vault.adminInBrowser("POST", "/tokens", "{'owner':'clerk-ada','description':'till'}")
                 .replaceAll(".*\"token\":\"([^\"]+)\".*", "$1");
-        assertThat(cluster.send(1, "", "POST", "/session", "{'user':'clerk-ada','password':'" + password + "'}"))
+        assertThat(vault.send(1, "", "POST", "/session", "{'user':'clerk-ada','password':'" + password + "'}"))
                 .startsWith("200");
-        assertThat(cluster.send(1, token, "GET", "/topics/vault/records", "")).startsWith("403");
+        assertThat(vault.send(1, token, "GET", "/topics/vault/records", "")).startsWith("403");
 
-        assertThat(cluster.send(1, cluster.adminToken(), "POST", "/acls", acl.replace("vau", "vau*")))
+        assertThat(vault.send(1, vault.adminToken(), "POST", "/acls", acl.replace("vau", "vau*")))
                 .startsWith("400");
-        cluster.admin("POST", "/acls", acl);
-        cluster.admin("PATCH", "/quotas", "{'user':'clerk-ada','set':{'request_rate':1000}}");
+        vault.admin("POST", "/acls", acl);
+        vault.admin("PATCH", "/quotas", "{'user':'clerk-ada','set':{'request_rate':1000}}");
         await().atMost(PATIENCE)
-                .until(() -> cluster.send(1, token, "GET", "/topics/vault/records", "")
-                        .contains(SECRET));
-        assertThat(cluster.admin("GET", "/users?q=clerk-", ""))
+                .until(() ->
+                        vault.send(1, token, "GET", "/topics/vault/records", "").contains(SECRET));
+        assertThat(vault.admin("GET", "/users?q=clerk-", ""))
                 .contains("\"roles\":[\"clerks\"]", "\"password_login\":true")
                 .doesNotContain(password);
-        assertThat(cluster.admin("GET", "/tokens?q=till", ""))
+        assertThat(vault.admin("GET", "/tokens?q=till", ""))
                 .contains("clerk-ada")
                 .doesNotContain(token);
-        assertThat(cluster.admin("GET", "/acls?resource=vault&principal=Role:clerks", ""))
+        assertThat(vault.admin("GET", "/acls?resource=vault&principal=Role:clerks", ""))
                 .contains("\"total\":1");
-        assertThat(cluster.admin("GET", "/quotas?q=clerk-ada", "")).contains("\"request_rate\":1000");
-        assertThat(cluster.admin("GET", "/tenants?q=shop", "")).contains("\"topics_max\":3");
-        assertThat(cluster.admin("GET", "/audit?limit=500", "")).doesNotContain(password, token);
+        assertThat(vault.admin("GET", "/quotas?q=clerk-ada", "")).contains("\"request_rate\":1000");
+        assertThat(vault.admin("GET", "/tenants?q=shop", "")).contains("\"topics_max\":3");
+        assertThat(vault.admin("GET", "/audit?limit=500", "")).doesNotContain(password, token);
 
-        assertThat(cluster.admin("POST", "/acls/delete", acl)).contains("\"deleted\":1");
-        cluster.admin("PATCH", "/users/clerk-ada", "{'disabled':true}");
-        assertThat(cluster.send(1, token, "GET", "/session", "")).startsWith("401");
-        cluster.admin("DELETE", "/users/clerk-ada", "");
-        cluster.admin("DELETE", "/tenants/shop", "");
-        assertThat(cluster.admin("GET", "/tokens?q=till", "")).contains("\"total\":0");
+        assertThat(vault.admin("POST", "/acls/delete", acl)).contains("\"deleted\":1");
+        vault.admin("PATCH", "/users/clerk-ada", "{'disabled':true}");
+        assertThat(vault.send(1, token, "GET", "/session", "")).startsWith("401");
+        vault.admin("DELETE", "/users/clerk-ada", "");
+        vault.admin("DELETE", "/tenants/shop", "");
+        assertThat(vault.admin("GET", "/tokens?q=till", "")).contains("\"total\":0");
     }
 
     @Test
     void shouldActAsTheCallerOnEveryBrokerUntilTheUserIsDisabled() throws Exception {
-        String token = cluster.user("reader");
-        cluster.grant("reader", Operation.READ, ResourceType.TOPIC, VAULT);
+        String token = vault.user("reader");
+        vault.grant("reader", Operation.READ, ResourceType.TOPIC, VAULT);
         List<Iterator<String>> streams = new ArrayList<>();
         for (int node : List.of(1, 2)) {
             await().atMost(PATIENCE)
-                    .until(() -> cluster.send(node, token, "GET", "/topics/vault/records", "")
+                    .until(() -> vault.send(node, token, "GET", "/topics/vault/records", "")
                             .contains(SECRET));
-            assertThat(cluster.send(node, token, "POST", "/topics/vault/records", "{}"))
+            assertThat(vault.send(node, token, "POST", "/topics/vault/records", "{}"))
                     .startsWith("403")
                     .contains("user:reader");
-            streams.add(cluster.stream(node, token, "GET", "/events?topic=vault", "")
+            streams.add(vault.stream(node, token, "GET", "/events?topic=vault", "")
                     .body()
                     .iterator());
         }
 
-        cluster.security()
+        vault.security()
                 .alterUser(AlterUserRequest.newBuilder()
                         .setName("reader")
                         .setDisabled(true)
@@ -354,7 +349,7 @@ class AccessControlTest {
                 .anyMatch(line -> line.contains("UNAUTHENTICATED")));
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(
-                                Files.readAllLines(cluster.broker(1).dataDir().resolve("audit.log")))
+                                Files.readAllLines(vault.broker(1).dataDir().resolve("audit.log")))
                         .anyMatch(line -> line.matches(".*\"security_change\".*\"user:reader\".*"))
                         .anyMatch(line -> line.matches(".*\"session_end\".*\"user:reader\".*\"listener\":\"http\".*"))
                         .noneMatch(line -> line.contains(token)));

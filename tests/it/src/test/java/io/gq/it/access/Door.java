@@ -2,7 +2,7 @@ package io.gq.it.access;
 
 import java.util.List;
 
-/** One protocol of a broker. It discovers its calls, and builds a request for each that names {@link SecuredCluster#VAULT}. */
+/** One protocol of a broker. It discovers its calls, and builds a request for each that names {@link Vault#VAULT}. */
 interface Door {
 
     /** What a broker did with a request. */

@@ -1,6 +1,6 @@
 package io.gq.it.access;
 
-import static io.gq.it.access.SecuredCluster.PATIENCE;
+import static io.gq.it.access.Vault.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,6 +1,6 @@
 package io.gq.it.access;
 
-import static io.gq.it.access.SecuredCluster.VAULT;
+import static io.gq.it.access.Vault.VAULT;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -41,12 +41,12 @@ final class GrpcDoor implements Door {
     /** Values that validation requires before a request reaches the authorizer, by the full or short name of their field. */
     private final Map<String, Object> values = new HashMap<>();
 
-    private final SecuredCluster cluster;
+    private final Vault vault;
     private final Channel channel;
     private final Map<String, FileDescriptor> files = new HashMap<>();
 
-    GrpcDoor(SecuredCluster cluster, Channel channel) {
-        this.cluster = cluster;
+    GrpcDoor(Vault vault, Channel channel) {
+        this.vault = vault;
         this.channel = channel;
         Stream.of("rate", "key_rate", "ip", "expected_cluster_id", "after", "event")
                 .forEach(name -> values.put(name, ""));
@@ -65,14 +65,14 @@ final class GrpcDoor implements Door {
                 3,
                 "permission",
                 3));
-        values.put("RevokeTokenRequest.id", cluster.adminToken().split("_", 3)[1]);
+        values.put("RevokeTokenRequest.id", vault.adminToken().split("_", 3)[1]);
         values.put("AlterQuotaRequest.unset", "request_rate");
         values.put("check_after_ms", 60_000L);
         values.put("to_time_ms", 2L);
         Stream.of("roles_claim", "keys_url", "IssuerInfo.keys").forEach(name -> values.put(name, ""));
         values.putAll(Map.of(
                 "IssuerInfo.url",
-                "http://127.0.0.1:" + cluster.broker(1).ports().http(),
+                "http://127.0.0.1:" + vault.broker(1).ports().http(),
                 "user_claim",
                 "/sub",
                 "lifetime_max_ms",
@@ -82,10 +82,10 @@ final class GrpcDoor implements Door {
         values.put("RouteSpec.dead_letter_topic", "unrouted");
         values.put("RouteRecord.route_id", "7d3c2a10-5b1e-4c6f-9a42-0e8f6b1d2c34");
         values.put("check_interval_ms", 60_000L);
-        values.put("batch", ByteString.copyFrom(SecuredCluster.batch()));
+        values.put("batch", ByteString.copyFrom(Vault.batch()));
         Stream.of("TopicIdChange.from", "TopicIdChange.to")
-                .forEach(name -> values.put(name, ByteString.copyFrom(cluster.topicIdBytes())));
-        values.put("topic_id", ByteString.copyFrom(cluster.topicIdBytes()));
+                .forEach(name -> values.put(name, ByteString.copyFrom(vault.topicIdBytes())));
+        values.put("topic_id", ByteString.copyFrom(vault.topicIdBytes()));
     }
 
     @Override
@@ -112,7 +112,7 @@ final class GrpcDoor implements Door {
 
     private ServerReflectionResponse reflect(ServerReflectionRequest.Builder request) {
         return ClientCalls.blockingUnaryCall(
-                as(cluster.adminToken()),
+                as(vault.adminToken()),
                 ServerReflectionGrpc.getServerReflectionInfoMethod(),
                 options(),
                 request.build());
@@ -140,7 +140,7 @@ final class GrpcDoor implements Door {
     }
 
     private static CallOptions options() {
-        return CallOptions.DEFAULT.withDeadlineAfter(SecuredCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return CallOptions.DEFAULT.withDeadlineAfter(Vault.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Reflection does not list dry runs, so each method is tried. */

@@ -1,6 +1,6 @@
 package io.gq.it.access;
 
-import static io.gq.it.access.SecuredCluster.VAULT;
+import static io.gq.it.access.Vault.VAULT;
 
 import io.gq.console.api.RestApi;
 import io.gq.console.cluster.Backend;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Every route of the REST API. */
-record HttpDoor(SecuredCluster cluster, int node) implements Door {
+record HttpDoor(Vault vault, int node) implements Door {
 
     private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
     private static final Pattern PLANNED = Pattern.compile(
@@ -22,9 +22,9 @@ record HttpDoor(SecuredCluster cluster, int node) implements Door {
         return switch (parameter) {
             case "broker" -> "2";
             case "partition", "offset" -> "0";
-            case "operation" -> cluster.operation();
-            case "lease" -> cluster.lease();
-            case "token" -> cluster.adminToken().split("_", 3)[1];
+            case "operation" -> vault.operation();
+            case "lease" -> vault.lease();
+            case "token" -> vault.adminToken().split("_", 3)[1];
             default -> VAULT;
         };
     }
@@ -37,7 +37,7 @@ record HttpDoor(SecuredCluster cluster, int node) implements Door {
             case "POST /queues/{queue}/enqueue" -> "{'items':[{}]}";
             case "POST /queues/{queue}/settlements" ->
                 "{'items':[{'lease':'" + pathValue("lease") + "','complete':{}}]}";
-            case "POST /groups/{group}/offsets" -> cluster.offsetReset();
+            case "POST /groups/{group}/offsets" -> vault.offsetReset();
             case "POST /definitions/apply" -> "{'topics':[{'name':'defined'}]}";
             case "PATCH /routes/{route}" -> "{'paused':true}";
             case "POST /routes" -> "{'name':'r','source':'vault','default_target':'other','dry_run':true}";
@@ -53,7 +53,7 @@ record HttpDoor(SecuredCluster cluster, int node) implements Door {
             case "PATCH /quotas" -> "{'user':'vault','unset':['request_rate']}";
             case "PUT /security-mode" -> "{'mode':'open'}";
             case "PUT /issuers/{issuer}" ->
-                "{'url':'http://127.0.0.1:" + cluster.broker(node).ports().http() + "','audiences':['gq']}";
+                "{'url':'http://127.0.0.1:" + vault.broker(node).ports().http() + "','audiences':['gq']}";
             case "POST /check-token" -> "{'token':'e.e.e'}";
             case "PATCH /topics/{topic}" -> "{'set':{'retention_ms':'60000'}}";
             case "PUT /topics/{topic}/schedules/{schedule}" -> "{'every_ms':60000,'job':{'payload':'p'}}";
@@ -84,7 +84,7 @@ record HttpDoor(SecuredCluster cluster, int node) implements Door {
 
     private Reply send(Routes.Route route, String token) {
         String path = PARAMETER.matcher(route.path()).replaceAll(name -> pathValue(name.group(1)));
-        HttpResponse<Stream<String>> response = cluster.stream(node, token, route.method(), path, body(route));
+        HttpResponse<Stream<String>> response = vault.stream(node, token, route.method(), path, body(route));
         Verdict verdict = switch (response.statusCode()) {
             case 401 -> Verdict.UNAUTHENTICATED;
             case 403 -> Verdict.DENIED;

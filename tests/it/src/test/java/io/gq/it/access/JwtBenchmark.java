@@ -1,6 +1,6 @@
 package io.gq.it.access;
 
-import static io.gq.it.access.SecuredCluster.PATIENCE;
+import static io.gq.it.access.Vault.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.client.ClientCredentialsGrant;
@@ -16,7 +16,6 @@ import io.gq.core.security.Permission;
 import io.gq.core.security.ResourceType;
 import io.gq.it.cluster.Profile;
 import io.gq.testing.TestProvider;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -26,7 +25,6 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the throughput of a client that logs in with 30-second JWTs with that of one that has a token of the cluster. */
 @Timeout(900)
@@ -39,20 +37,19 @@ class JwtBenchmark {
     private static final String TOPIC = "bench";
 
     @Test
-    void compare(@TempDir Path keys) throws Exception {
+    void compare() throws Exception {
         try (TestProvider provider = new TestProvider(InstantSource.system());
-                SecuredCluster cluster = new SecuredCluster(keys, Profile.PROCESSES)) {
-            cluster.populate();
-            String token = cluster.user("local");
-            cluster.grant("local", Operation.ALL, ResourceType.TOPIC, TOPIC);
-            cluster.bind("Role:corp:group-0", Permission.ALLOW, Operation.ALL, ResourceType.TOPIC, TOPIC);
+                Vault vault = Vault.start(Profile.PROCESSES)) {
+            String token = vault.user("local");
+            vault.grant("local", Operation.ALL, ResourceType.TOPIC, TOPIC);
+            vault.bind("Role:corp:group-0", Permission.ALLOW, Operation.ALL, ResourceType.TOPIC, TOPIC);
             provider.setGroups(
                     IntStream.range(0, GROUPS).mapToObj(i -> "group-" + i).toArray(String[]::new));
-            cluster.trust(provider, provider.issuer("corp"));
+            vault.trust(provider, provider.issuer("corp"));
             String jwt = provider.token("app");
             provider.setLifetime(Duration.ofSeconds(30));
-            try (GqClient local = cluster.connect(Credentials.token(token));
-                    GqClient federated = cluster.connect(Credentials.bearer(
+            try (GqClient local = vault.connect(Credentials.token(token));
+                    GqClient federated = vault.connect(Credentials.bearer(
                             ClientCredentialsGrant.of(provider.tokenUrl(), "app", TestProvider.SECRET)))) {
                 local.admin()
                         .within(PATIENCE)
@@ -60,7 +57,7 @@ class JwtBenchmark {
                 report("produce, 1,000 records of 100 bytes at a time", produce(local, 1000), produce(federated, 1000));
                 report("produce, one record at a time", produce(local, 1), produce(federated, 1));
                 report("gRPC calls, one at a time", call(local), call(federated));
-                report("REST requests, one at a time", request(cluster, token), request(cluster, jwt));
+                report("REST requests, one at a time", request(vault, token), request(vault, jwt));
             }
         }
     }
@@ -82,9 +79,9 @@ class JwtBenchmark {
                 .hasSize(1);
     }
 
-    private static Runnable request(SecuredCluster cluster, String token) {
-        return () -> assertThat(cluster.send(1, token, "GET", "/topics/" + TOPIC, ""))
-                .startsWith("200");
+    private static Runnable request(Vault vault, String token) {
+        return () ->
+                assertThat(vault.send(1, token, "GET", "/topics/" + TOPIC, "")).startsWith("200");
     }
 
     private static void report(String workload, Runnable withToken, Runnable withJwt) {

@@ -1,6 +1,6 @@
 package io.gq.it.access;
 
-import static io.gq.it.access.SecuredCluster.VAULT;
+import static io.gq.it.access.Vault.VAULT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,12 +43,12 @@ final class KafkaDoor implements Door {
             Errors.CLUSTER_AUTHORIZATION_FAILED,
             Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
 
-    private final SecuredCluster cluster;
+    private final Vault vault;
     private final int node;
 
-    KafkaDoor(SecuredCluster cluster, int node) {
+    KafkaDoor(Vault vault, int node) {
         this.node = node;
-        this.cluster = cluster;
+        this.vault = vault;
     }
 
     /** What validation requires before a request reaches the authorizer, by field name. A null is sent as null. */
@@ -119,8 +119,8 @@ final class KafkaDoor implements Door {
     }
 
     private Socket connect(String token) throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.kafkaPort(node));
-        socket.setSoTimeout((int) SecuredCluster.PATIENCE.toMillis());
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), vault.kafkaPort(node));
+        socket.setSoTimeout((int) Vault.PATIENCE.toMillis());
         if (!token.isEmpty()) {
             boolean jwt = JwtText.matches(token);
             exchange(socket, ApiKeys.SASL_HANDSHAKE, (short) 1, Map.of("mechanism", jwt ? "OAUTHBEARER" : "PLAIN"));
@@ -214,11 +214,11 @@ final class KafkaDoor implements Door {
                 special instanceof Uuid
                         ? special
                         : new Uuid(
-                                cluster.topicIdBytes().getLong(0),
-                                cluster.topicIdBytes().getLong(Long.BYTES));
+                                vault.topicIdBytes().getLong(0),
+                                vault.topicIdBytes().getLong(Long.BYTES));
             case "STRING" -> special instanceof String ? special : VAULT;
             case "BYTES" -> special instanceof ByteBuffer bytes ? bytes.duplicate() : UTF_8.encode(VAULT);
-            case "RECORDS" -> MemoryRecords.readableRecords(SecuredCluster.batch());
+            case "RECORDS" -> MemoryRecords.readableRecords(Vault.batch());
             default -> throw new IllegalArgumentException("No sample for " + type);
         };
     }

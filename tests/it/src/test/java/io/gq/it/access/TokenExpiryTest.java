@@ -1,6 +1,6 @@
 package io.gq.it.access;
 
-import static io.gq.it.access.SecuredCluster.PATIENCE;
+import static io.gq.it.access.Vault.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -29,10 +29,8 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -44,48 +42,55 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** JWTs that expire under running gRPC clients, on an enforced cluster. */
 @Tag("cluster")
 @Timeout(300)
 class TokenExpiryTest {
 
-    private static final TestProvider provider = new TestProvider(InstantSource.system());
+    /** How far the clocks of the provider and the brokers have been advanced. Clients renew their tokens in real time. */
+    private static volatile Duration ahead = Duration.ZERO;
+
+    private static final TestProvider provider =
+            new TestProvider(() -> Instant.now().plus(ahead));
 
     /** The skew gives a busy machine time to renew a token, and is part of its lifetime on the brokers. */
-    private static final Issuer ISSUER = provider.issuer("corp").withTimes(Duration.ofHours(2), Duration.ofSeconds(3));
+    private static final Issuer ISSUER = provider.issuer("corp").withTimes(Duration.ofHours(2), Duration.ofSeconds(4));
 
-    private static SecuredCluster cluster;
+    private static final Duration SHORT_LIFETIME = Duration.ofSeconds(1);
+
+    /** After this time, the brokers reject every short token that has been issued so far. */
+    private static final Duration ACCEPTED_FOR = SHORT_LIFETIME.plus(ISSUER.clockSkew());
+
+    private static Vault vault;
 
     @BeforeAll
-    static void start(@TempDir Path keys) throws Exception {
-        cluster = new SecuredCluster(keys);
-        cluster.populate();
+    static void start() throws Exception {
+        vault = Vault.start();
         for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP)) {
-            cluster.bind("Role:corp:apps", Permission.ALLOW, Operation.ALL, type, "*");
+            vault.bind("Role:corp:apps", Permission.ALLOW, Operation.ALL, type, "*");
         }
-        cluster.trust(provider, ISSUER);
+        vault.trust(provider, ISSUER);
     }
 
     @AfterAll
     static void stop() {
-        cluster.close();
+        vault.close();
         provider.close();
     }
 
     @BeforeEach
     void issueShortTokens() {
-        provider.setLifetime(Duration.ofSeconds(2));
+        provider.setLifetime(SHORT_LIFETIME);
         provider.setGroups("apps");
         provider.setDown(false);
     }
 
     @Test
     void shouldRenewOnlyTheStreamsWithTheSameLoginIdAndRoles() throws Exception {
-        Channel channel = cluster.channel(1);
+        Channel channel = vault.channel(1);
         await().atMost(PATIENCE).ignoreExceptions().until(() -> hello(as(channel, provider.token("warm"), "")));
-        provider.setLifetime(Duration.ofSeconds(4));
+        provider.setLifetime(Duration.ofSeconds(30));
         String first = provider.token("app");
         CompletableFuture<ErrorCode> renewed = watch(as(channel, first, "mine"));
         CompletableFuture<ErrorCode> demoted = watch(as(channel, first, "demoted"));
@@ -96,6 +101,7 @@ class TokenExpiryTest {
         hello(as(channel, provider.token("app"), "mine"));
         hello(as(channel, first, "mine"));
         hello(as(channel, provider.token("app", claims -> claims.remove("groups")), "demoted"));
+        advance(Duration.ofSeconds(30).plus(ISSUER.clockSkew()));
 
         assertThat(List.of(demoted, stolen, plain)).map(CompletableFuture::join).containsOnly(ErrorCode.LOGIN_EXPIRED);
         assertThatThrownBy(() -> hello(as(channel, first, "mine"))).hasMessageContaining("expired");
@@ -104,14 +110,16 @@ class TokenExpiryTest {
 
     @Test
     void shouldCauseNoDuplicateAttemptOrRebalanceAcrossTenExpiriesAndAKeyRotation() {
-        try (GqClient client = cluster.connect(grant("steady"));
+        // The short tokens would expire while a broker waits until it may fetch keys again.
+        advance(Duration.ofSeconds(10));
+        try (GqClient client = vault.connect(grant("steady"));
                 ExpiryWorkload workload = new ExpiryWorkload(client, "steady")) {
             client.admin().within(PATIENCE).createTopic(NewTopic.of("spare", 1, 1));
             client.dryRun(PATIENCE, dry -> dry.admin().deleteTopic("spare"));
-            // These tokens would expire while a broker waits until it may fetch keys again.
-            produceFor(workload, Duration.ofSeconds(10));
+            produceForTokens(workload, 2);
             provider.rotate();
-            produceForTokens(workload, 10);
+            produceForTokens(workload, 8);
+            produceFor(workload, ACCEPTED_FOR);
 
             workload.assertEachRecordOnce();
             assertThat(workload.assignments()).isOne();
@@ -124,15 +132,18 @@ class TokenExpiryTest {
 
     @Test
     void shouldLoseAndRepeatNothingIfStreamsEndBecauseOfNewRolesAnOutageOrAChangedIssuer() {
-        try (GqClient client = cluster.connect(grant("shaken"));
+        try (GqClient client = vault.connect(grant("shaken"));
                 ExpiryWorkload workload = new ExpiryWorkload(client, "shaken")) {
             provider.setGroups("apps", "promoted");
-            produceForTokens(workload, 6);
+            produceForTokens(workload, 1);
+            produceFor(workload, ACCEPTED_FOR);
             provider.setDown(true);
-            produceFor(workload, Duration.ofSeconds(7));
+            produceFor(workload, Duration.ofSeconds(2));
+            advance(ACCEPTED_FOR);
+            produceFor(workload, Duration.ofSeconds(2));
             provider.setDown(false);
             produceForTokens(workload, 2);
-            cluster.trust(provider, ISSUER.withTimes(Duration.ofHours(3), ISSUER.clockSkew()));
+            vault.trust(provider, ISSUER.withTimes(Duration.ofHours(3), ISSUER.clockSkew()));
             produceForTokens(workload, 2);
 
             workload.assertEachRecordOnce();
@@ -143,7 +154,7 @@ class TokenExpiryTest {
     @Test
     void shouldFailForGoodWithAFixedTokenThatHasExpiredAndAcceptOneOfTheLargestSize() {
         provider.setLifetime(Duration.ofSeconds(-10));
-        try (GqClient client = cluster.connect(Credentials.token(provider.token("late")))) {
+        try (GqClient client = vault.connect(Credentials.token(provider.token("late")))) {
             assertThatThrownBy(() -> client.security().within(PATIENCE).status())
                     .hasMessageContaining("expired")
                     .isInstanceOfSatisfying(
@@ -155,23 +166,23 @@ class TokenExpiryTest {
                 IntStream.range(0, 200).mapToObj(i -> i + "g".repeat(105)).toArray(String[]::new));
         String token = provider.token("joiner");
         assertThat(token.length()).isGreaterThan(29_000);
-        try (GqClient client = cluster.connect(Credentials.token(token))) {
+        try (GqClient client = vault.connect(Credentials.token(token))) {
             assertThat(client.security().within(PATIENCE).status().principal()).isEqualTo("user:corp:joiner");
         }
-        assertThat(cluster.send(1, token, "GET", "/session", "")).startsWith("200");
+        assertThat(vault.send(1, token, "GET", "/session", "")).startsWith("200");
     }
 
     @Test
     void shouldKeepItsStreamsWorkingWhenOneOfTheClustersOwnTokensIsReplacedAndRevoked() {
-        String first = cluster.user("rotating");
-        String second = cluster.token("rotating");
+        String first = vault.user("rotating");
+        String second = vault.token("rotating");
         for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP)) {
-            cluster.grant("rotating", Operation.ALL, type, "*");
+            vault.grant("rotating", Operation.ALL, type, "*");
         }
         await().atMost(PATIENCE)
-                .until(() -> cluster.send(2, second, "GET", "/queues/vault", "").startsWith("200"));
+                .until(() -> vault.send(2, second, "GET", "/queues/vault", "").startsWith("200"));
         AtomicReference<String> current = new AtomicReference<>(first);
-        try (GqClient client = cluster.connect(new Credentials.Renewed(current::get, Duration.ofMillis(500)));
+        try (GqClient client = vault.connect(new Credentials.Renewed(current::get, Duration.ofMillis(500)));
                 ExpiryWorkload workload = new ExpiryWorkload(client, "rotating")) {
             produceFor(workload, Duration.ofSeconds(1));
             current.set(second);
@@ -179,11 +190,16 @@ class TokenExpiryTest {
                     .allMatch(log ->
                             log.lines().anyMatch(line -> line.contains(id(second)) && line.contains("\"grpc\""))));
             produceFor(workload, Duration.ofSeconds(2));
-            cluster.admin("DELETE", "/tokens/" + id(first), "");
+            vault.admin("DELETE", "/tokens/" + id(first), "");
             produceFor(workload, Duration.ofSeconds(2));
 
             workload.assertEachRecordOnce();
         }
+    }
+
+    private static void advance(Duration by) {
+        ahead = ahead.plus(by);
+        vault.advance(by);
     }
 
     private static String id(String token) {
@@ -206,7 +222,7 @@ class TokenExpiryTest {
 
     private static String audit(int node) {
         try {
-            return Files.readString(cluster.broker(node).dataDir().resolve("audit.log"));
+            return Files.readString(vault.broker(node).dataDir().resolve("audit.log"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.broker.grpc.TlsContexts;
-import io.gq.client.ClientTls;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.admin.NewRoute;
@@ -22,6 +21,7 @@ import io.gq.core.security.ResourceType;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Profile;
+import io.gq.it.cluster.SecureCluster;
 import io.gq.proto.v1.AclBinding;
 import io.gq.proto.v1.AclList;
 import io.gq.proto.v1.BrokerGrpc;
@@ -30,7 +30,6 @@ import io.gq.proto.v1.CreateUserRequest;
 import io.gq.proto.v1.MetadataRequest;
 import io.gq.proto.v1.SecurityGrpc;
 import io.gq.proto.v1.UserInfo;
-import io.gq.testing.TestCertificates;
 import io.gq.testing.TestProvider;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
@@ -42,8 +41,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,8 +50,11 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Two brokers in enforced mode, with a topic, group, queue, leased job, schedule, open transaction and user that are all named {@link #VAULT}. */
-final class SecuredCluster implements AutoCloseable {
+/**
+ * What the access tests guard: a topic, group, queue, leased job, schedule, route, open transaction and user that are all named {@link #VAULT},
+ * on a {@link SecureCluster} of two. It issues tokens, and reaches each broker over gRPC, Kafka and HTTP without a client library.
+ */
+final class Vault implements AutoCloseable {
 
     static final String VAULT = "vault";
 
@@ -66,8 +66,7 @@ final class SecuredCluster implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    private final ClusterFixture cluster;
-    private final TestCertificates certificates;
+    private final SecureCluster secure;
     private final List<ManagedChannel> channels = new ArrayList<>();
     private SecurityGrpc.SecurityBlockingStub security;
     private String adminToken = "";
@@ -77,42 +76,36 @@ final class SecuredCluster implements AutoCloseable {
     private String operation;
     private String offsetReset;
 
-    SecuredCluster(Path keys) throws Exception {
-        this(keys, Profile.EMBEDDED);
+    private Vault(SecureCluster secure) {
+        this.secure = secure;
     }
 
-    SecuredCluster(Path keys, Profile profile) throws Exception {
-        certificates = TestCertificates.make(keys, "broker");
-        ClusterFixture.Builder builder = ClusterFixture.named("access")
+    static Vault start() throws Exception {
+        return start(Profile.EMBEDDED);
+    }
+
+    static Vault start(Profile profile) throws Exception {
+        Vault vault = new Vault(SecureCluster.start(ClusterFixture.named("access")
                 .profile(profile)
                 .nodes(2)
                 .kafka()
-                .set("peer_identities", "broker")
                 .set("groups.shards", "1")
                 .set("topics.replicas", "1")
-                .set("kafka.auto_create_topics", "true")
-                .set("security.mode", "enforced")
-                .set(
-                        "security.admin_password_file",
-                        Files.writeString(keys.resolve("password"), "correct horse battery")
-                                .toString())
-                .set("listeners.grpc.tls.client_auth", "optional");
-        for (String listener : List.of("grpc", "raft", "raft_replicated", "controller")) {
-            String prefix = "listeners." + listener + ".";
-            builder.set(prefix + "protocol", "tls")
-                    .set(
-                            prefix + "tls.cert_file",
-                            certificates.certFile("broker").toString())
-                    .set(prefix + "tls.key_file", certificates.keyFile("broker").toString())
-                    .set(prefix + "tls.ca_file", certificates.caFile().toString());
+                .set("kafka.auto_create_topics", "true")));
+        try {
+            vault.populate();
+            return vault;
+        } catch (IOException | RuntimeException | Error e) {
+            vault.close();
+            throw e;
         }
-        cluster = builder.start();
     }
 
-    void populate() throws IOException {
-        ManagedChannel asBroker = channel(1, TlsContexts.client(certificates.files("broker")));
+    private void populate() throws IOException {
+        ManagedChannel asBroker =
+                channel(1, TlsContexts.client(secure.certificates().files(SecureCluster.BROKER)));
         security = SecurityGrpc.newBlockingStub(asBroker);
-        adminToken = token("admin");
+        adminToken = token(SecureCluster.ADMIN);
         user(VAULT);
         grant(VAULT, Operation.READ, ResourceType.TOPIC, VAULT);
         admin("PUT", "/queues/vault", "{'jobs':true,'partitions':1}");
@@ -150,9 +143,7 @@ final class SecuredCluster implements AutoCloseable {
 
     /** Adds an issuer, and waits until both brokers accept its tokens. */
     void trust(TestProvider provider, Issuer issuer) {
-        try (GqClient superuser = connect(Credentials.password("admin", "correct horse battery"))) {
-            superuser.security().within(PATIENCE).issuers().put(issuer);
-        }
+        secure.admin().security().within(PATIENCE).issuers().put(issuer);
         for (int node : List.of(1, 2)) {
             await().atMost(PATIENCE)
                     .until(() -> send(node, provider.token("probe"), "GET", "/session", "")
@@ -161,11 +152,12 @@ final class SecuredCluster implements AutoCloseable {
     }
 
     GqClient connect(Credentials credentials) {
-        return GqClient.builder()
-                .bootstrap(cluster.bootstrap())
-                .tls(ClientTls.trusting(certificates.caFile()))
-                .credentials(credentials)
-                .build();
+        return secure.connect(credentials);
+    }
+
+    /** Moves the brokers' clocks forward. */
+    void advance(Duration by) {
+        secure.cluster().advance(by);
     }
 
     /** Creates a user without permissions, and returns a token of theirs. */
@@ -233,7 +225,7 @@ final class SecuredCluster implements AutoCloseable {
     }
 
     FixtureBroker broker(int node) {
-        return cluster.node(node);
+        return secure.cluster().node(node);
     }
 
     int kafkaPort(int node) {
@@ -245,7 +237,7 @@ final class SecuredCluster implements AutoCloseable {
         return channel(
                 node,
                 GrpcSslContexts.forClient()
-                        .trustManager(certificates.caFile().toFile())
+                        .trustManager(secure.certificates().caFile().toFile())
                         .build());
     }
 
@@ -290,8 +282,12 @@ final class SecuredCluster implements AutoCloseable {
 
     /** Like {@link #admin}, but logged in with the password, because a token cannot create credentials. */
     String adminInBrowser(String method, String path, String body) {
-        HttpResponse<Stream<String>> login =
-                stream(1, "", "POST", "/session", "{'user':'admin','password':'correct horse battery'}");
+        HttpResponse<Stream<String>> login = stream(
+                1,
+                "",
+                "POST",
+                "/session",
+                "{'user':'admin','password':'" + SecureCluster.password(SecureCluster.ADMIN) + "'}");
         HttpResponse<Stream<String>> response = stream(
                 1,
                 "",
@@ -319,6 +315,6 @@ final class SecuredCluster implements AutoCloseable {
         if (client != null) {
             client.close();
         }
-        cluster.close();
+        secure.close();
     }
 }
