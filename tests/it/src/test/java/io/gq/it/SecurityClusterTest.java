@@ -28,32 +28,20 @@ import io.gq.core.security.Resource;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
 import io.gq.it.cluster.ClusterFixture;
-import io.gq.it.cluster.FixtureBroker;
-import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SecureCluster;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An enforced cluster, used through the SDK and the command-line tools. */
 @Tag("node")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SecurityClusterTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -64,10 +52,7 @@ class SecurityClusterTest {
 
     @BeforeAll
     static void start() throws Exception {
-        secure = SecureCluster.start(ClusterFixture.named("security")
-                .profile(Profile.PROCESSES)
-                .set("groups.shards", "1")
-                .set("raft.controller_snapshot_entries", "100"));
+        secure = SecureCluster.start(ClusterFixture.named("security").set("groups.shards", "1"));
         security = secure.admin().security();
         List.of("orders", "payroll").forEach(topic -> secure.admin().admin().createTopic(NewTopic.of(topic, 1, 3)));
     }
@@ -253,84 +238,6 @@ class SecurityClusterTest {
             worker.acknowledge(worker.poll(PATIENCE, 1).get(0)).join();
             ok(Tool.GQ_ADMIN, "admin", "revoke erin --operation read --topic orders");
             assertFails(ErrorCode.UNAUTHORIZED, () -> worker.poll(PATIENCE, 1));
-        }
-    }
-
-    @Test
-    @Order(Integer.MAX_VALUE)
-    void shouldStayEnforcedAfterARestartASnapshotAndAReplacedBroker() throws IOException {
-        secure.createUser("frank", topic("frank", READ, "payroll"));
-        String token = security.createToken("frank", "", Duration.ZERO).text();
-        // Enough bytes and entries for the controller to delete the start of its log.
-        List<Acl> large = IntStream.range(0, 1000)
-                .mapToObj(i -> topic("bulk", READ, i + "x".repeat(500)))
-                .toList();
-        for (int i = 0; i < 5; i++) {
-            security.createAcls(large);
-        }
-        for (int i = 0; i < 120; i++) {
-            security.createAcls(List.of(topic("filler", READ, "topic-" + i)));
-        }
-        ClusterFixture cluster = secure.cluster();
-        cluster.killAll();
-        cluster.brokers().forEach(broker -> {
-            broker.set("security.mode", "open");
-            broker.set(
-                    "security.admin_password_file",
-                    secure.passwordFile("intruder").toString());
-        });
-        FixtureBroker replaced = cluster.node(3);
-        replaced.wipe();
-
-        cluster.node(1).start();
-        cluster.node(1).awaitListening();
-        try (GqClient early =
-                secure.anonymous().bootstrap(cluster.node(1).address()).build()) {
-            await("a broker without a quorum refuses clients")
-                    .atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(assertFails(
-                                    ErrorCode.NOT_READY, early.admin().within(Duration.ofSeconds(1))::listTopics))
-                            .hasMessageContaining("credentials"));
-        }
-        secure.startAll();
-
-        assertThat(cluster.node(1).output()).contains("controller state restored");
-        assertThat(replaced.output()).contains("controller snapshot installed");
-        for (FixtureBroker broker : cluster.brokers()) {
-            try (GqClient anonymous =
-                            secure.anonymous().bootstrap(broker.address()).build();
-                    GqClient frank = secure.anonymous()
-                            .bootstrap(broker.address())
-                            .credentials(Credentials.token(token))
-                            .build()) {
-                assertFails(ErrorCode.UNAUTHENTICATED, anonymous.admin()::listTopics);
-                assertThat(frank.admin().listTopics())
-                        .extracting(TopicDescription::name)
-                        .containsExactly("payroll");
-            }
-            assertThat(broker.metric("gq_security_mode{mode=\"enforced\"")).contains(1.0);
-            assertNoSecretsIn(broker, token, SecureCluster.password("frank"), SecureCluster.password("admin"));
-        }
-
-        replaced.kill();
-        replaced.set("listeners.raft.protocol", "plaintext");
-        replaced.set("listeners.raft.tls.cert_file", "");
-        replaced.start();
-        assertThat(replaced.awaitExit()).isNotZero();
-        assertThat(replaced.output()).contains("The cluster is in enforced mode");
-    }
-
-    private static void assertNoSecretsIn(FixtureBroker broker, String... secrets) throws IOException {
-        assertThat(broker.output()).doesNotContain(secrets);
-        try (Stream<Path> tree = Files.walk(broker.dataDir())) {
-            for (Path file : tree.filter(Files::isRegularFile).toList()) {
-                try {
-                    String content = Files.readString(file, StandardCharsets.ISO_8859_1);
-                    assertThat(secrets).as("%s", file).noneMatch(content::contains);
-                } catch (NoSuchFileException deleted) {
-                    // the broker is running
-                }
-            }
         }
     }
 

@@ -27,6 +27,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
@@ -55,14 +57,17 @@ class TlsClusterTest {
             cluster.startAll();
 
             assertRoundTrip(cluster, trusted(ours, ours), "logs");
-            assertRefused(cluster, GqClient.builder());
-            assertRefused(cluster, trusted(ours, foreign));
+            List<CompletableFuture<Void>> refusals = Stream.of(GqClient.builder(), trusted(ours, foreign))
+                    .map(client -> CompletableFuture.runAsync(
+                            () -> assertRefused(cluster, client), task -> new Thread(task).start()))
+                    .toList();
             for (FixtureBroker broker : cluster.brokers()) {
                 BrokerPorts ports = broker.ports();
                 for (int port : List.of(ports.raft(), ports.replicated(), ports.controller())) {
                     assertAdmitsBrokersOnly(port, ours, broker.node());
                 }
             }
+            refusals.forEach(CompletableFuture::join);
             assertRotates(cluster, ours);
         }
     }
@@ -76,6 +81,7 @@ class TlsClusterTest {
             BrokerPorts ports = broker.ports();
             for (int port : List.of(ports.raft(), ports.replicated(), ports.controller())) {
                 await().atMost(Duration.ofSeconds(60))
+                        .pollDelay(Duration.ZERO)
                         .ignoreExceptions()
                         .untilAsserted(() -> assertAdmitsBrokersOnly(port, renewed, broker.node()));
             }
@@ -87,6 +93,7 @@ class TlsClusterTest {
 
     private static void speakTls(FixtureBroker broker, TestCertificates certificates) {
         String name = "broker" + broker.node();
+        TestCertificates.FAST_KEY_STORES.forEach(broker::property);
         for (String listener : List.of("grpc", "raft", "raft_replicated", "controller")) {
             String prefix = "listeners." + listener + ".";
             broker.set(prefix + "protocol", "tls");
