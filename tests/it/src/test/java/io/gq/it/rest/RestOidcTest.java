@@ -16,14 +16,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,13 +46,16 @@ class RestOidcTest {
     /** A browser that the provider has sent back. */
     private record Return(String cookie, String code, String state) {}
 
+    /** How far the clocks of the provider and the broker have been advanced. */
+    private static volatile Duration ahead = Duration.ZERO;
+
     private static TestProvider provider;
     private static ClusterFixture cluster;
     private static String[] admin;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws IOException {
-        provider = new TestProvider(InstantSource.system());
+        provider = new TestProvider(() -> Instant.now().plus(ahead));
         cluster = ClusterFixture.named("rest-oidc")
                 .nodes(1)
                 .set("topics.replicas", "1")
@@ -287,12 +292,27 @@ class RestOidcTest {
     @Test
     void shouldEndAnEventStreamAtTheExpiryButLetALongPollFinish() {
         json(201, "PUT", "/queues/mails", "{'jobs':true,'partitions':1}");
-        long expiry = Instant.now().getEpochSecond() + 8;
+        Duration lifetime = Duration.ofSeconds(15);
+        long expiry = Instant.now().plus(ahead).plus(lifetime).getEpochSecond();
         String[] bearer = {"Authorization", "Bearer " + provider.token("ann", claims -> claims.put("exp", expiry))};
         CompletableFuture<HttpResponse<String>> poll =
                 begin("POST", "/queues/mails/leases", "{'worker':'w','wait_ms':60000}", bearer);
+        Stream<String> stream = HTTP.sendAsync(
+                        request("GET", "/events", "", bearer), HttpResponse.BodyHandlers.ofLines())
+                .join()
+                .body();
+        eventually(() -> assertThat(
+                        json(200, "GET", "/queues/mails/workers", "", admin).get("items"))
+                .isNotEmpty());
+        Iterator<String> lines = stream.iterator();
+        StringBuilder events = new StringBuilder();
+        while (events.indexOf("event: cluster") < 0) {
+            events.append(lines.next());
+        }
 
-        String events = send("GET", "/events", "", bearer).body();
+        ahead = ahead.plus(lifetime);
+        cluster.advance(lifetime);
+        lines.forEachRemaining(events::append);
         HttpResponse<String> late = send("GET", "/session", "", bearer);
         json(201, "POST", "/queues/mails/jobs", "{'id':'after-expiry'}");
 
@@ -370,12 +390,14 @@ class RestOidcTest {
 
     private static CompletableFuture<HttpResponse<String>> begin(
             String method, String path, String body, String... headers) {
+        return HTTP.sendAsync(request(method, path, body, headers), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static HttpRequest request(String method, String path, String body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + cluster.node(1).ports().http() + "/api/v1" + path))
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
-        return HTTP.sendAsync(
-                (headers.length == 0 ? request : request.headers(headers)).build(),
-                HttpResponse.BodyHandlers.ofString());
+        return (headers.length == 0 ? request : request.headers(headers)).build();
     }
 }
