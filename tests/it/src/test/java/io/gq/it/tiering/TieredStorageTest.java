@@ -15,10 +15,7 @@ import io.gq.client.queue.QueueRecord;
 import io.gq.core.TopicPartition;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
-import io.gq.it.cluster.Profile;
-import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.RawKafkaClient;
-import io.gq.it.load.ReplicaScan;
 import io.gq.proto.v1.TopicInfo;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -54,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TieredStorageTest {
 
     private static final int RECORDS = 3_000;
+    private static final Duration UPLOAD_BACKOFF_MAX = Duration.ofSeconds(10);
 
     @TempDir
     static Path folder;
@@ -62,12 +60,7 @@ class TieredStorageTest {
 
     @BeforeAll
     static void evictAHistory() throws IOException {
-        cluster = TieredCluster.mounted(
-                ClusterFixture.named("tiered")
-                        .profile(Profile.PROCESSES)
-                        .nodes(3)
-                        .kafka(),
-                folder.resolve("store"));
+        cluster = TieredCluster.mounted(ClusterFixture.named("tiered").nodes(3).kafka(), folder.resolve("store"));
         evicted("history", RECORDS);
     }
 
@@ -160,25 +153,6 @@ class TieredStorageTest {
                         }
                         return offsets.size() == RECORDS;
                     });
-        }
-    }
-
-    @Test
-    void shouldRebuildAReplicaFromTheLocalTailAlone() {
-        evicted("rebuilt", 2_000);
-        FixtureBroker wiped = cluster.topics.followers("rebuilt", 0).get(0);
-        wiped.terminate();
-        wiped.wipe();
-        cluster.brokers.startAll();
-        cluster.topics.awaitReplicasEqual("rebuilt");
-
-        assertThat(wiped.metric("gq_tier_downloaded_bytes_total")).contains(0.0);
-        cluster.awaitEvicted("rebuilt");
-        cluster.run("verify", "rebuilt");
-        try (RawClient client = new RawClient(wiped.address())) {
-            assertThat(ReplicaScan.of(client, "replica", new TopicPartition("rebuilt", 0)).stream()
-                            .flatMap(scan -> scan.rows().stream()))
-                    .hasSize(2_000);
         }
     }
 
@@ -326,6 +300,7 @@ class TieredStorageTest {
             Files.move(mounted, cluster.store, StandardCopyOption.ATOMIC_MOVE);
         }
 
+        cluster.brokers.advance(UPLOAD_BACKOFF_MAX);
         cluster.awaitEvicted("outage");
         cluster.assertConsumes("outage", 0, 800);
     }

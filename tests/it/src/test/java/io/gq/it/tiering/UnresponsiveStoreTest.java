@@ -2,11 +2,15 @@ package io.gq.it.tiering;
 
 import static io.gq.it.tiering.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.gq.cli.Tool;
 import io.gq.it.cluster.ClusterFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A store that accepts connections and never responds fails only after minutes, which no command waits for. */
 @Tag("node")
 class UnresponsiveStoreTest {
+
+    private static final Duration READ_OVERDUE_AFTER = Duration.ofSeconds(5);
 
     @Test
     void shouldNameTheStoreInEveryCommandThatWaitsForIt(@TempDir Path folder) throws IOException {
@@ -27,20 +33,29 @@ class UnresponsiveStoreTest {
 
             bucket.latency(Duration.ofMinutes(10));
 
-            assertThat(cluster.admin
-                            .gq("consume", "events", "--from-time", "2020-01-01", "--max", "1")
-                            .err())
-                    .contains("The object store has not responded");
-            assertThat(cluster.admin.run("doctor").out()).contains("The object store has not responded");
-            assertThat(cluster.admin.run("verify", "events", "--timeout", "10s").out())
-                    .contains("while waiting for the object store")
-                    .doesNotContain("UNREACHABLE");
+            CompletableFuture<Tool.Run> consume = inThread(() -> cluster.admin.gq(
+                    "consume", "events", "--from-time", "2020-01-01", "--max", "1", "--timeout", "10s"));
+            await().atMost(TieredCluster.PATIENCE).untilAsserted(() -> {
+                cluster.brokers.advance(READ_OVERDUE_AFTER);
+                assertThat(cluster.admin.run("doctor").out()).contains("The object store has not responded");
+            });
+            CompletableFuture<Tool.Run> verify =
+                    inThread(() -> cluster.admin.run("verify", "events", "--timeout", "10s"));
             cluster.admin.run(
                     "create-queue", "replay", "--topic", "events", "--from-time", "2020-01-01", "--timeout", "3s");
             assertThat(cluster.admin
                             .run("describe-queue", "replay", "--timeout", "3s")
                             .err())
                     .contains("time range", "describe-topic events");
+            assertThat(consume.join().err()).contains("The object store has not responded");
+            assertThat(verify.join().out())
+                    .contains("while waiting for the object store")
+                    .doesNotContain("UNREACHABLE");
         }
+    }
+
+    /** Each command runs until its timeout, so they wait side by side. */
+    private static CompletableFuture<Tool.Run> inThread(Supplier<Tool.Run> command) {
+        return CompletableFuture.supplyAsync(command, task -> new Thread(task).start());
     }
 }
