@@ -37,8 +37,7 @@ public final class TestCertificates {
      * System properties for a JVM that uses these certificates. Each TLS context passes its key through a key store in memory, whose default
      * encryption takes about 200 ms.
      */
-    public static final Map<String, String> FAST_KEY_STORES =
-            Map.of("keystore.pkcs12.keyPbeIterationCount", "1");
+    public static final Map<String, String> FAST_KEY_STORES = Map.of("keystore.pkcs12.keyPbeIterationCount", "1");
 
     private static final char[] PASSWORD = "changeit".toCharArray();
 
