@@ -51,7 +51,6 @@ import org.junit.jupiter.api.io.TempDir;
 class TieredStorageTest {
 
     private static final int RECORDS = 3_000;
-    private static final Duration UPLOAD_BACKOFF_MAX = Duration.ofSeconds(10);
 
     @TempDir
     static Path folder;
@@ -60,7 +59,9 @@ class TieredStorageTest {
 
     @BeforeAll
     static void evictAHistory() throws IOException {
-        cluster = TieredCluster.mounted(ClusterFixture.named("tiered").nodes(3).kafka(), folder.resolve("store"));
+        // The followers of an idle partition learn of an eviction with the next heartbeat, at half of this time.
+        cluster = TieredCluster.mounted(
+                ClusterFixture.named("tiered").kafka().set("raft.election_timeout_min", "2s"), folder.resolve("store"));
         evicted("history", RECORDS);
     }
 
@@ -300,7 +301,6 @@ class TieredStorageTest {
             Files.move(mounted, cluster.store, StandardCopyOption.ATOMIC_MOVE);
         }
 
-        cluster.brokers.advance(UPLOAD_BACKOFF_MAX);
         cluster.awaitEvicted("outage");
         cluster.assertConsumes("outage", 0, 800);
     }
