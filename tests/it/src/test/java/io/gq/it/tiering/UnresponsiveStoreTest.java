@@ -33,8 +33,8 @@ class UnresponsiveStoreTest {
 
             bucket.latency(Duration.ofMinutes(10));
 
-            CompletableFuture<Tool.Run> consume = inThread(() -> cluster.admin.gq(
-                    "consume", "events", "--from-time", "2020-01-01", "--max", "1", "--timeout", "10s"));
+            CompletableFuture<Tool.Run> consume =
+                    inThread(() -> cluster.admin.gq("consume", "events", "--from-time", "2020-01-01", "--max", "1"));
             await().atMost(TieredCluster.PATIENCE).untilAsserted(() -> {
                 cluster.brokers.advance(READ_OVERDUE_AFTER);
                 assertThat(cluster.admin.run("doctor").out()).contains("The object store has not responded");
