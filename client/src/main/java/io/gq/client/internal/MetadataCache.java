@@ -241,6 +241,7 @@ public final class MetadataCache {
         scheduled = null;
         lastStart = nanoTime.getAsLong();
         refreshes.incrementAndGet();
+        waiters.forEach(waiter -> tracked.add(waiter.name)); // another lookup of the same topic may have given up
         Refresh refresh = new Refresh();
         underWay = refresh;
         refresh.askNext();
@@ -292,8 +293,11 @@ public final class MetadataCache {
     /** One round over the brokers: the next is asked when one fails, or is slow; the first answer wins. */
     private final class Refresh {
         private final Iterator<BrokerAddress> candidates = brokers.candidates().iterator();
-        private final MetadataRequest request =
-                MetadataRequest.newBuilder().addAllTopics(tracked).build();
+        /** An empty list would bring all topics into the view, where nothing keeps their leaders current. */
+        private final MetadataRequest request = tracked.isEmpty()
+                ? AnyBroker.BROKERS_ONLY
+                : MetadataRequest.newBuilder().addAllTopics(tracked).build();
+
         private int pending;
         private boolean done;
         private GqException last = new GqException(ErrorCode.BROKER_UNAVAILABLE, "no broker responded");

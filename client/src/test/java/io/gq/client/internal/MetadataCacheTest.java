@@ -2,11 +2,13 @@ package io.gq.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.gq.client.BrokerAddress;
 import io.gq.client.ClientConfig;
 import io.gq.client.fake.FakeCluster;
 import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +24,7 @@ class MetadataCacheTest {
     private static final int LOOKUPS = 50;
 
     private final AtomicInteger draws = new AtomicInteger();
-    private final FakeCluster cluster = FakeCluster.start(1);
+    private final FakeCluster cluster = FakeCluster.start(3);
     private final ClientRuntime client = new ClientRuntime(
             ClientConfig.of(BrokerAddress.parseList(cluster.bootstrap())),
             new ClientRuntime.Outside(
@@ -65,6 +67,34 @@ class MetadataCacheTest {
         assertUnknown(metadata.topic("none", TIMEOUT));
 
         assertThat(metadata.refreshes()).isGreaterThan(1);
+    }
+
+    @Test
+    void shouldKeepAskingForAProducerAfterALookupHasGivenUp() {
+        metadata.track("other");
+        CompletableFuture<TopicView> needed = metadata.topic("none", Duration.ofHours(1));
+
+        assertUnknown(metadata.topicNow("none", TIMEOUT));
+
+        await().atMost(TIMEOUT).until(needed::isDone);
+        assertUnknown(needed);
+    }
+
+    @Test
+    void shouldFollowTheLeaderOfATopicThatExistedAtAnEarlierRefresh() {
+        TopicPartition partition = new TopicPartition("t", 0);
+        cluster.createTopic("t", 1);
+        metadata.requestRefresh();
+        await().atMost(TIMEOUT).until(() -> !metadata.view().brokers().isEmpty());
+        int next = metadata.topic("t", TIMEOUT).join().partitions().get(0).leader() % 3 + 1;
+        cluster.createTopic("other", 1);
+
+        cluster.moveLeader(partition, next);
+        metadata.topicNow("other", TIMEOUT).join();
+
+        assertThat(metadata.view().partition(partition))
+                .map(PartitionView::leader)
+                .hasValue(next);
     }
 
     /** Each backoff draws its jitter from the client's random numbers. */

@@ -27,11 +27,9 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Ratis keeps of a group on disk, and what we remember of it. */
-@Tag("slow")
 public final class RaftFilesFuzzTest {
 
     private static final int ENTRY_BYTES_MAX = 1 << 16;
