@@ -45,6 +45,11 @@ final class MovableTime implements Scheduler {
 
     /** Returns when everything that was due has run, on this thread. */
     synchronized void advance(Duration by) {
+        advance(List.of(this), by);
+    }
+
+    /** Moves several clocks in the same steps, because brokers compare their times. Only one thread at a time may advance a clock. */
+    static void advance(List<MovableTime> clocks, Duration by) {
         if (by.isNegative()) {
             throw new IllegalArgumentException("by: " + by + " (expected: >= 0)");
         }
@@ -52,10 +57,10 @@ final class MovableTime implements Scheduler {
         for (int steps = STEPS; steps > 0; steps--) {
             long step = left / steps;
             left -= step;
-            ahead.addAndGet(step);
-            runDue();
+            clocks.forEach(clock -> clock.ahead.addAndGet(step));
+            clocks.forEach(MovableTime::runDue);
         }
-        waiting.forEach(Waiting::arm);
+        clocks.forEach(clock -> clock.waiting.forEach(Waiting::arm));
     }
 
     private void runDue() {

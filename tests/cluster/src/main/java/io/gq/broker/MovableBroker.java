@@ -4,6 +4,7 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.node.BrokerRuntime;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +37,9 @@ public final class MovableBroker {
         runs.stop();
     }
 
-    public void advance(Duration by) {
-        started().time().advance(by);
+    public static synchronized void advance(List<MovableBroker> brokers, Duration by) {
+        MovableTime.advance(
+                brokers.stream().map(broker -> broker.started().time()).toList(), by);
     }
 
     public Broker broker() {

@@ -19,6 +19,7 @@ import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.Topics;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -62,12 +63,14 @@ class DueTimesTest {
                         ProducerRecord.ofText("burst", i + padding).deliverAt(due));
             }
             producer.flush();
+            assertThat(consumer.poll(Duration.ofMillis(300))).isEmpty();
 
             // The last second passes in real time, so that an early delivery shows.
             Duration ahead = Duration.between(Instant.now(), due.minusSeconds(1));
             cluster.advance(ahead);
+            Instant start = Collections.max(List.of(due, Instant.now().plus(ahead)));
 
-            await().atMost(LONG).until(() -> {
+            await().atMost(LONG).pollInterval(Duration.ofMillis(1)).until(() -> {
                 for (ConsumedRecord record : consumer.poll(Duration.ofMillis(200))) {
                     assertThat(Instant.now().plus(ahead)).isAfterOrEqualTo(due);
                     assertThat(seen.add(record.valueText()))
@@ -76,7 +79,7 @@ class DueTimesTest {
                 }
                 return seen.size() >= BURST;
             });
-            assertThat(Duration.between(due, Instant.now().plus(ahead))).isLessThan(IN_TIME);
+            assertThat(Duration.between(start, Instant.now().plus(ahead))).isLessThan(IN_TIME);
             assertThat(consumer.poll(Duration.ofMillis(300))).isEmpty();
             assertThat(seen).hasSize(BURST).doesNotContain("unwanted");
         }

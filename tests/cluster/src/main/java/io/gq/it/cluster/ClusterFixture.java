@@ -35,7 +35,7 @@ public final class ClusterFixture implements AutoCloseable {
 
     private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(90);
 
-    /** Well below the silence after which the brokers of {@link Profile#EMBEDDED} declare each other dead. */
+    /** Clocks move by a hundredth of this at a time, which is too little for brokers to doubt each other's time or life. */
     private static final Duration TIME_STEP = Duration.ofSeconds(10);
 
     private final String name;
@@ -279,8 +279,7 @@ public final class ClusterFixture implements AutoCloseable {
     /** Moves the clocks of all brokers forward together. What is due by then has begun when this returns. It needs {@link Profile#EMBEDDED}. */
     public void advance(Duration by) {
         for (Duration left = by; left.compareTo(Duration.ZERO) > 0; left = left.minus(TIME_STEP)) {
-            Duration step = Collections.min(List.of(left, TIME_STEP));
-            brokers().forEach(broker -> broker.advance(step));
+            FixtureBroker.advance(brokers(), Collections.min(List.of(left, TIME_STEP)));
         }
     }
 

@@ -233,8 +233,12 @@ public final class FixtureBroker implements AutoCloseable {
 
     /** Moves this broker's clock in one leap, which a restart keeps. Several brokers need {@link ClusterFixture#advance} to stay in contact. */
     public void advance(Duration by) {
-        movable().advance(by);
-        clockOffset = clockOffset.plus(by);
+        advance(List.of(this), by);
+    }
+
+    static void advance(List<FixtureBroker> brokers, Duration by) {
+        MovableBroker.advance(brokers.stream().map(FixtureBroker::movable).toList(), by);
+        brokers.forEach(broker -> broker.clockOffset = broker.clockOffset.plus(by));
     }
 
     /** Returns the running broker itself, for tests of what no listener offers. It needs {@link Profile#EMBEDDED}. */
