@@ -127,8 +127,9 @@ public final class RuntimeThreads implements NodeThreads {
     @SuppressWarnings("ThreadPriorityCheck")
     public static ThreadFactory named(String name) {
         AtomicInteger number = new AtomicInteger();
+        ThreadGroup group = Thread.currentThread().getThreadGroup(); // it tells the brokers of one JVM apart
         return task -> {
-            Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
+            Thread thread = new Thread(group, task, name + "-" + number.incrementAndGet());
             thread.setDaemon(true);
             thread.setPriority(Thread.NORM_PRIORITY); // otherwise it depends on which thread happens to grow the pool
             thread.setUncaughtExceptionHandler((t, e) -> LOG.error("uncaught exception thread={}", t.getName(), e));

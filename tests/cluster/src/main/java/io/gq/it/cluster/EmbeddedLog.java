@@ -11,28 +11,27 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a broker in the test's JVM a log file of its own. A line belongs to the broker whose thread wrote it, or started the thread that did.
+ * Gives a broker in the test's JVM a log file of its own. A line belongs to the broker in whose thread group it was written.
  * Of all other lines, only warnings and errors are printed.
  */
 record EmbeddedLog(Path file) {
 
     private static final String APPENDER = "by-broker";
-    private static final InheritableThreadLocal<Path> FILE = new InheritableThreadLocal<>();
+
+    /** The pools of the whole JVM stay in the group of whichever broker used them first. */
+    private static final Pattern SHARED = Pattern.compile("grpc-default-|ForkJoinPool\\.commonPool|CompletableFuture");
 
     EmbeddedLog {
         install();
     }
 
     void startThread(Runnable task) {
-        Thread thread = new Thread(
-                () -> {
-                    FILE.set(file);
-                    task.run();
-                },
-                "broker-" + file.getParent().getFileName());
+        Group group = new Group(file);
+        Thread thread = new Thread(group, task, group.getName());
         thread.setDaemon(true);
         thread.start();
     }
@@ -46,6 +45,16 @@ record EmbeddedLog(Path file) {
             root.setLevel(Level.WARN);
             context.getLogger("io.gq").setLevel(Level.INFO);
             root.addAppender(new ByBroker(context));
+        }
+    }
+
+    private static final class Group extends ThreadGroup {
+
+        private final Path file;
+
+        Group(Path file) {
+            super("broker-" + file.getParent().getFileName());
+            this.file = file;
         }
     }
 
@@ -64,18 +73,18 @@ record EmbeddedLog(Path file) {
 
         @Override
         protected void append(ILoggingEvent event) {
-            Path file = FILE.get();
-            if (file == null) {
+            if (!(Thread.currentThread().getThreadGroup() instanceof Group group)
+                    || SHARED.matcher(event.getThreadName()).lookingAt()) {
                 if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
                     System.out.print(layout.doLayout(event));
                 }
                 return;
             }
             // An interrupt would abort a write through a channel, but not one through this stream.
-            try (FileOutputStream out = new FileOutputStream(file.toFile(), true)) {
+            try (FileOutputStream out = new FileOutputStream(group.file.toFile(), true)) {
                 out.write(layout.doLayout(event).getBytes(UTF_8));
             } catch (IOException e) {
-                addWarn("cannot write to " + file, e);
+                addWarn("cannot write to " + group.file, e);
             }
         }
     }
