@@ -63,7 +63,7 @@ class CompactionCatchUpTest {
                         .untilAsserted(() -> assertThat(records(broker, "away"))
                                 .containsExactly("kept=1", "hot=update-" + (UPDATES - 1)));
             }
-            assertThat(away.output()).contains("snapshot installed");
+            assertThat(away.output()).contains("snapshot installed group=" + topics.groupId("away", 0));
             Tool.Run verified = new AdminTool(cluster).run("verify", "away", "-o", "json");
             assertThat(verified.exit()).as(verified.out() + verified.err()).isZero();
             assertThat(verified.out()).containsPattern("\"records_compared\" *: *true");

@@ -84,7 +84,7 @@ class FullDiskTest {
             cluster.startAll();
             Topics topics = new Topics(cluster);
             topics.create("roomy", 3, 3);
-            await("a leader on node 1").until(() -> leads(topics, cluster.node(1)));
+            await("a leader on node 1").atMost(Duration.ofSeconds(60)).until(() -> leads(topics, cluster.node(1)));
 
             fill(disk.resolve("filler"), disk, 16 << 20);
             await("no leader on node 1").atMost(Duration.ofSeconds(30)).until(() -> !leads(topics, cluster.node(1)));

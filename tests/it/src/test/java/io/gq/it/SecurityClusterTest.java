@@ -28,7 +28,9 @@ import io.gq.core.security.Resource;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.SecureCluster;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,8 +60,12 @@ class SecurityClusterTest {
     }
 
     @AfterAll
-    static void stop() {
-        secure.close();
+    static void findNoSecretsAndStop() throws IOException {
+        try (SecureCluster stopping = secure) {
+            for (FixtureBroker broker : stopping.cluster().brokers()) {
+                SecurityRestartTest.assertNoSecretsIn(broker, SecureCluster.password("admin"), "not-the-password");
+            }
+        }
     }
 
     @Test

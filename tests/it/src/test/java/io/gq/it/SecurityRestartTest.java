@@ -122,7 +122,7 @@ class SecurityRestartTest {
         assertThat(replaced.output()).contains("The cluster is in enforced mode");
     }
 
-    private static void assertNoSecretsIn(FixtureBroker broker, String... secrets) throws IOException {
+    static void assertNoSecretsIn(FixtureBroker broker, String... secrets) throws IOException {
         assertThat(broker.output()).doesNotContain(secrets);
         try (Stream<Path> tree = Files.walk(broker.dataDir())) {
             for (Path file : tree.filter(Files::isRegularFile).toList()) {

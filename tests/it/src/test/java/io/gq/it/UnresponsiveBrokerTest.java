@@ -6,19 +6,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.cli.Tool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.Profile;
-import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands that query replicas, with their default timeouts, while a broker neither responds nor closes its connections. */
 @Tag("cluster")
-@SharedCluster(Profile.SHIPPED)
 class UnresponsiveBrokerTest {
 
+    /** Earlier load on a shared cluster could place two of the partitions on one broker. */
+    private final ClusterFixture cluster =
+            ClusterFixture.named("unresponsive").profile(Profile.SHIPPED).start();
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
     @Test
-    void shouldReportTheReplicasOfAPausedBrokerAsUnknown(ClusterFixture cluster) {
+    void shouldReportTheReplicasOfAPausedBrokerAsUnknown() {
         Topics topics = new Topics(cluster);
         topics.create("logs", 3, 1);
         for (int partition = 0; partition < 3; partition++) {

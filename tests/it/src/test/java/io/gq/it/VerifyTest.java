@@ -35,6 +35,8 @@ class VerifyTest {
         cluster = ClusterFixture.named("verify")
                 .set("append.inline_bytes_max", "0") // what lies in the Raft log too is mended from there
                 .set("scrub.bytes_per_second", "0")
+                .set("raft.election_timeout_min", "4s") // a damaged leader steps down if it cannot hand over
+                .set("raft.election_timeout_max", "8s")
                 .start();
     }
 

@@ -12,8 +12,10 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Kafka's encoder throws if a response sets a field that its version lacks, so every advertised version has to be tried. */
+@ExtendWith(KafkaTestBroker.class)
 class ApiVersionsRoundTripTest {
     @TestFactory
     Stream<DynamicTest> shouldServeEveryAdvertisedVersion() {

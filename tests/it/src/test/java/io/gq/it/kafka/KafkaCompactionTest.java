@@ -19,9 +19,11 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Compacted topics through Kafka's Java client. */
 @Tag("node")
+@ExtendWith(KafkaTestBroker.class)
 class KafkaCompactionTest {
 
     @Test

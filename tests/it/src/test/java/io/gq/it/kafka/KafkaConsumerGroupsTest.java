@@ -44,11 +44,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Kafka's Java consumer and admin client, with each group protocol. */
 @Tag("node")
+@ExtendWith(KafkaTestBroker.class)
 class KafkaConsumerGroupsTest {
 
     private final Admin admin = KafkaTestBroker.admin();

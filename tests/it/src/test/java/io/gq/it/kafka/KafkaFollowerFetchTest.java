@@ -77,6 +77,8 @@ class KafkaFollowerFetchTest {
         cluster = ClusterFixture.named("kafka-follower-fetch-" + profile.name().toLowerCase(Locale.ROOT))
                 .profile(profile)
                 .kafka()
+                .set("balance.enabled", "true") // broker 1 must lead, even if it misses a first election
+                .set("balance.delay", "2s")
                 .set("fetch.follower_warmup", "0s")
                 .set("fetch.wait_max", "10m") // longer than a test may take
                 .build();

@@ -29,8 +29,10 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Requests that Kafka's Java client cannot be made to send. */
+@ExtendWith(KafkaTestBroker.class)
 class KafkaProtocolTest {
     private static final int CRC_AT = 17;
     private static final int ATTRIBUTES_AT = 21;

@@ -36,11 +36,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's Java clients and the SDK on the same topics. */
+@ExtendWith(KafkaTestBroker.class)
 class KafkaRecordsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

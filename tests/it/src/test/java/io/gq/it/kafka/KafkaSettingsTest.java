@@ -20,9 +20,11 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@ExtendWith(KafkaTestBroker.class)
 class KafkaSettingsTest {
     @Test
     void shouldReportSettingsAsTheyWereSetAndApplyThemToTheTopic() {

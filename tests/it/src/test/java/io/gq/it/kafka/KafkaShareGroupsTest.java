@@ -26,9 +26,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Kafka's Java share consumer on gq's queues. */
 @Tag("node")
+@ExtendWith(KafkaTestBroker.class)
 class KafkaShareGroupsTest {
 
     private final Admin admin = KafkaTestBroker.admin();

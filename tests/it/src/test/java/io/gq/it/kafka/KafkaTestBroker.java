@@ -2,54 +2,71 @@ package io.gq.it.kafka;
 
 import io.gq.it.cluster.ClusterFixture;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Clients of the cluster with one broker that the Kafka tests share. It starts on first use and runs until the JVM exits. */
-final class KafkaTestBroker {
+/** Runs a cluster with one broker for each class that has this extension, and provides its clients. */
+final class KafkaTestBroker implements BeforeAllCallback, AfterAllCallback {
     static final String ADMIN_PASSWORD = "the password of admin";
 
     private static final AtomicInteger NAMES = new AtomicInteger();
-    private static final ClusterFixture CLUSTER = start();
-    private static final Admin ADMIN = Admin.create(Map.of("bootstrap.servers", address()));
+    private static volatile @Nullable Running running;
 
-    private KafkaTestBroker() {}
+    private record Running(ClusterFixture cluster, Admin admin) {}
 
-    private static ClusterFixture start() {
+    @Override
+    public void beforeAll(ExtensionContext context) throws IOException {
+        ClusterFixture cluster = start();
+        running = new Running(cluster, Admin.create(Map.of("bootstrap.servers", cluster.kafkaBootstrap())));
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        Running last = running();
+        running = null;
+        last.admin().close();
+        last.cluster().close();
+    }
+
+    private static Running running() {
+        return Objects.requireNonNull(running, "the test class needs @ExtendWith(KafkaTestBroker.class)");
+    }
+
+    private static ClusterFixture start() throws IOException {
         ClusterFixture cluster = ClusterFixture.named("kafka-embedded")
                 .nodes(1)
                 .kafka()
                 .set("kafka.auto_create_topics", "true")
                 .set("groups.shards", "2")
                 .build();
-        try {
-            Path password = Files.writeString(cluster.dir().resolve("password"), ADMIN_PASSWORD);
-            cluster.node(1).set("security.admin_password_file", password.toString());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Path password = Files.writeString(cluster.dir().resolve("password"), ADMIN_PASSWORD);
+        cluster.node(1).set("security.admin_password_file", password.toString());
         return cluster.started();
     }
 
     static String address() {
-        return CLUSTER.kafkaBootstrap();
+        return running().cluster().kafkaBootstrap();
     }
 
     static String grpcAddress() {
-        return CLUSTER.bootstrap();
+        return running().cluster().bootstrap();
     }
 
     static Admin admin() {
-        return ADMIN;
+        return running().admin();
     }
 
     static String unusedName() {
@@ -63,13 +80,13 @@ final class KafkaTestBroker {
 
     static String topic(int partitions, Map<String, String> settings) {
         String name = unusedName();
-        get(ADMIN.createTopics(List.of(new NewTopic(name, partitions, (short) 1).configs(settings)))
+        get(admin().createTopics(List.of(new NewTopic(name, partitions, (short) 1).configs(settings)))
                 .all());
         return name;
     }
 
     static Uuid topicId(String name) {
-        return get(ADMIN.describeTopics(List.of(name)).allTopicNames())
+        return get(admin().describeTopics(List.of(name)).allTopicNames())
                 .get(name)
                 .topicId();
     }

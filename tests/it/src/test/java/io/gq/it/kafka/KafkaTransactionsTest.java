@@ -20,9 +20,11 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Transactions with Kafka's Java clients. */
 @Timeout(120)
+@ExtendWith(KafkaTestBroker.class)
 class KafkaTransactionsTest {
 
     private final String topic = KafkaTestBroker.topic(1);

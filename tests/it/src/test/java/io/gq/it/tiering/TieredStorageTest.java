@@ -59,9 +59,13 @@ class TieredStorageTest {
 
     @BeforeAll
     static void evictAHistory() throws IOException {
-        // The followers of an idle partition learn of an eviction with the next heartbeat, at half of this time.
+        // The followers of an idle partition learn of an eviction with the next heartbeat, at half of the minimum.
         cluster = TieredCluster.mounted(
-                ClusterFixture.named("tiered").kafka().set("raft.election_timeout_min", "2s"), folder.resolve("store"));
+                ClusterFixture.named("tiered")
+                        .kafka()
+                        .set("raft.election_timeout_min", "4s")
+                        .set("raft.election_timeout_max", "8s"),
+                folder.resolve("store"));
         evicted("history", RECORDS);
     }
 
