@@ -5,7 +5,7 @@
 #
 #   ci=full|short   CI runs this form. Without --ci, the runner selects every check that CI does not run in full.
 #   short=OPTIONS   What the short form appends to the command, or "none" if the check is too long for --short.
-#   limit=SECONDS   The check is stopped and fails after this time (default: 3600).
+#   limit=SECONDS   The check is stopped and fails after this time (default: 3600, and at most 900 for a short form in CI).
 #   needs=A,B       Without these programs, the check is not run.
 #   unable=CODE     This exit code means that the machine cannot run the check.
 #   fails=REGEX     A matching line of output fails the check, whatever its exit code.
@@ -19,11 +19,12 @@
 again='-Dmaven.test.failure.ignore -Dmaven.compiler.useIncrementalCompilation=false -pl !dist'
 failed_tests='^\[ERROR\] (Tests run:|.*individual test results)'
 chaos='. tools/lib.sh && claim_offset && scripts/chaos.sh --port-offset "$OFFSET" --seed 1 --out "$CHECK_DIR/cells"'
-unavailable_cells='^\|.*unavailable'
+omitted_faults='^- [^ ]+, not run: |running it again'
+skipped_tests='Skipped: [1-9].* -- in '
 
 check tools .ci/install-tools.sh ci=full
-check verify 'mvn -B verify' ci=full
-check slow "mvn -B verify -Pslow $again" ci=full fails="$failed_tests"
+check verify 'mvn -B verify -Dmaven.test.failure.ignore' ci=full limit=1500 fails="$failed_tests" shows="$skipped_tests"
+check slow "mvn -B verify -Pslow $again" ci=full limit=1500 fails="$failed_tests" shows="$skipped_tests"
 
 # The tests with brokers leave the processors idle most of the time.
 check static tools/lint.sh ci=full beside=next
@@ -31,11 +32,11 @@ check seeds 'mvn -B test -Pseeds -pl tests/simulation -am -Dmaven.test.failure.i
 check alerts 'tests/monitoring/check.sh --install' ci=full needs=jq beside=next
 check prepare 'tests/kubernetes/check.sh --prepare && tests/upgrade/check.sh --prepare' ci=full needs=micromamba beside=next
 # The mark tells chaos.sh that it need not build again.
-check brokers "mvn -B -T1 verify -Pbrokers $again && touch tests/chaos/target/built" ci=full fails="$failed_tests"
+check brokers "mvn -B -T1 verify -Pbrokers $again && touch tests/chaos/target/built" ci=full fails="$failed_tests" shows="$skipped_tests"
 
 check build 'mvn -B -q -DskipTests package' role=build
 check tour tests/manual/check-tour.sh ci=short short=--short limit=900
-check faults "$chaos --matrix short" ci=full limit=1500 logs=target/chaos shows="$unavailable_cells"
+check faults "$chaos --matrix short" ci=full limit=1500 logs=target/chaos shows="$omitted_faults" fails=', not run: kill(-all)?:'
 check python integrations/python/check.sh ci=short short=--short limit=900 needs=micromamba,openssl
 check node integrations/node/check.sh ci=short short=--short limit=900 needs=npm,openssl
 check console tests/console/check.sh ci=short short=--short limit=1800 needs="npm,curl,openssl,${CHROMIUM:-chromium}"
@@ -65,4 +66,4 @@ for class in $long_classes; do
 done
 
 # The soak test is one of these cells.
-check faults-long "$chaos --matrix long" short=none limit=43200 logs=target/chaos shows="$unavailable_cells"
+check faults-long "$chaos --matrix long" short=none limit=43200 logs=target/chaos shows="$omitted_faults"

@@ -117,6 +117,8 @@ obstacle_of() {
 execute() {
   local name=$1 folder=$2 limit=${property[$1.limit]:-3600} begin=$SECONDS code=0 verdict=failed why='' pid niceness=0
   if overlaps "$name"; then niceness=19; fi
+  # CI must reach its table within its own limit.
+  if $ci && [ "$(form_of "$name")" = short ] && [ "$limit" -gt 900 ]; then limit=900; fi
   set -m # without job control, a background command ignores SIGINT, which some checks send
   CHECK_DIR=$GQ_ROOT/$folder timeout --kill-after 120 "$limit" nice -n "$niceness" bash -c "$(command_of "$name")" < /dev/null > "$folder/output.log" 2>&1 &
   pid=$!
@@ -192,6 +194,10 @@ interrupt() {
   # shellcheck disable=SC2046  # a list of process ids
   kill $(jobs -p) 2> /dev/null || true
   wait
+  for name in "${selected[@]}"; do
+    [ -n "${result[$name]:-}" ] || result[$name]='not run' seconds[$name]=0 reason[$name]='the run was interrupted'
+  done
+  report
   exit 130
 }
 
@@ -243,6 +249,16 @@ print_json() {
   echo ']}'
 }
 
+report() {
+  if [ "$output" = json ]; then
+    print_details >&2
+    print_json
+  else
+    print_details
+    print_table
+  fi
+}
+
 selected=()
 for name in "${names[@]}"; do
   if is_selected "$name"; then selected+=("$name"); fi
@@ -272,13 +288,7 @@ for name in "${selected[@]}"; do
 done
 finish_running
 
-if [ "$output" = json ]; then
-  print_details >&2
-  print_json
-else
-  print_details
-  print_table
-fi
+report
 case " ${result[*]} " in
   *' failed '*) exit 1 ;;
   *' not run '*) exit 3 ;;

@@ -7,7 +7,8 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
 COMMIT=${1:-$GQ_RELEASED}
 OLD=$(build_of "$COMMIT" "${2:-$GQ_ROOT/target/released}")
-WORK=$(mktemp -d) DIR="$WORK/cluster" OFFSET=20500
+WORK=$(mktemp -d) DIR="$WORK/cluster"
+claim_offset
 trap '"$OLD/scripts/stop-cluster.sh" --dir "$DIR" > /dev/null 2>&1; rm -rf "$WORK"' EXIT
 
 # Files are small, and the Raft logs begin behind a checkpoint.

@@ -126,7 +126,9 @@ class ChecksTest {
                 """);
 
         assertThat(interrupted.exitCode()).isZero();
-        assertThat(interrupted.output()).contains("exit code 130");
+        assertThat(interrupted.output())
+                .containsPattern("first +full +passed.*\nsecond +full +not run +0 +the run was interrupted")
+                .contains("exit code 130");
         assertThat(run("").exitCode()).isZero();
         assertThat(clone.resolve("target/runs")).hasContent("run");
     }

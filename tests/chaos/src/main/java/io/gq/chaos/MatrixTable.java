@@ -54,6 +54,11 @@ final class MatrixTable {
                         node.path("divergent").asLong(),
                         node.path("stale").asLong(),
                         verdict.map(MatrixTable::label).orElse("unavailable")));
+        notRun.forEach(kind -> notes.add("- %s, not run: %s: %s"
+                .formatted(
+                        node.path("cell").asText(),
+                        kind,
+                        node.path("not_run").path(kind).asText())));
         for (String what : List.of("findings", "troubles", "doubts")) {
             node.path(what)
                     .forEach(one -> notes.add("- %s, seed %s, %s: %s"
