@@ -100,7 +100,9 @@
     <test.timeout>15 m</test.timeout>
     <!-- The tags of tests that run only with -Pbrokers. -->
     <test.brokers>(cluster | node) &amp; !smoke</test.brokers>
-    <excludedGroups>long | slow | (${test.brokers})</excludedGroups>
+    <!-- The tags of tests that run only with -Pslow. Each fuzz target has the second, and the fuzzer takes seconds to start. -->
+    <test.slow>slow | jazzer</test.slow>
+    <excludedGroups>long | ${test.slow} | (${test.brokers})</excludedGroups>
     <test.seeds.full>false</test.seeds.full>
     <!-- RocksDB's jar holds a library of 17 MB for each of 15 platforms. An archive keeps its own, and on macOS also Linux's, for the container image. -->
     <gq.platform>linux-x86_64</gq.platform>
@@ -331,7 +333,7 @@
       <!-- The tests that a plain `mvn verify` leaves out because each takes several seconds. -->
       <id>slow</id>
       <properties>
-        <groups>slow &amp; !simulation</groups>
+        <groups>(${test.slow}) &amp; !simulation</groups>
         <excludedGroups>long</excludedGroups>
         <test.partial>true</test.partial>
         <surefire.reportNameSuffix>slow</surefire.reportNameSuffix>

@@ -11,7 +11,7 @@ usage: fuzz.sh TARGET|all [--duration S]
 
 Runs one fuzz target of tests/fuzz, or all in turn, for S seconds each (default: 60). TARGET is Class#method, as printed by --list.
 The corpus is kept in tests/fuzz/.cifuzz-corpus for later runs. A failing input is saved in tests/fuzz/src/test/resources, where
-`mvn test` replays it as a regression test.
+the tests replay it as a regression test.
 
 Exit codes: 0 no findings; 1 an input or the build failed; 2 usage error.
 U

@@ -15,7 +15,7 @@ Runs Kafka clients, Kafka's command-line tools, Kafka Streams, Kafka Connect, Fl
 three brokers, and prints a table of the results.
 
   --only NAME,...   Run only some of: ${ALL//,/, }.
-  --short           Leave out the Java programs, which are slow to start; mvn verify tests the current Java client.
+  --short           Leave out the Java programs, which are slow to start; mvn verify -Pbrokers tests the current Java client.
 
 Needs kcat, micromamba, npm and Maven on the PATH. Everything else is installed into $TOOL_CACHE and node_modules on first use.
 Exit codes: 0 all checks passed; 1 a check failed or could not run; 2 usage error.

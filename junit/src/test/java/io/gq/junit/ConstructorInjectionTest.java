@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(GqExtension.class)
+@Tag("node")
 class ConstructorInjectionTest {
 
     private static final Set<Path> USED = new HashSet<>();

@@ -46,7 +46,7 @@ public final class Seeds {
 
     /**
      * Returns the number of seeds for a costly simulation: a tenth of {@code full} by default. The test needs the tag
-     * {@code simulation}, by which the Maven profile {@code slow} runs it again with all seeds.
+     * {@code simulation}, by which the Maven profile {@code seeds} runs it again with all seeds.
      */
     public static int scaled(int full) {
         return isScaledDown() ? Math.max(1, full / 10) : full;

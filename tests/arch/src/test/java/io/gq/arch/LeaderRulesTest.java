@@ -8,9 +8,11 @@ import io.gq.partition.machine.LeadershipListener;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.command.CommandCodec;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A feature reaches a partition's log and its leadership only through the shared classes. */
+@Tag("slow")
 class LeaderRulesTest {
 
     @Test

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Arrows between modules, and between the packages of a module, point down and never sideways. */
+@Tag("slow")
 class ModuleArrowsTest {
 
     private static final Map<String, List<String>> MAY_KNOW = Map.ofEntries(

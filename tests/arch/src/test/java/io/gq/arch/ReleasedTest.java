@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Programs, scripts and files written against a released version keep working. What they may use stands in {@code released/*.txt}:
  * nothing on these lists may go. With {@code -Dgq.released.add=true} this test adds what is new, for the reviewer to see.
  */
+@Tag("slow")
 class ReleasedTest {
 
     private static final Path LISTS = Code.ROOT.resolve("tests/arch/src/test/resources/released");

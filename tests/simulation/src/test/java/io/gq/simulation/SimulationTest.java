@@ -49,6 +49,7 @@ final class SimulationTest {
                 "--only | , | needs at least one name",
                 "--minutes | 0 | (expected: > 0)"
             })
+    @Tag("slow")
     void shouldRejectOptionsWithWhichNothingWouldBeTested(String option, String value, String message)
             throws Exception {
         Simulator.Result result = new Simulator(directory).run("--seed", "1", option, value);

@@ -15,10 +15,12 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboards and alert rules match a real broker and the runbook. tests/monitoring/check.sh evaluates the rules. */
+@Tag("slow")
 class MonitoringFilesTest {
 
     private static final Pattern SELECTOR = Pattern.compile("\\{[^}]*}");

@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fails if a page in {@code docs/reference} is stale. With {@code -Dgq.reference.write=true}, rewrites the pages. */
+@Tag("slow")
 class ReferenceTest {
 
     @Test
