@@ -82,7 +82,7 @@ check_platforms() {
   prints "fsGroupChangePolicy runAsNonRoot seccompProfile" \
     yq -N eval-all '[.spec.template.spec.securityContext | select(. != null) | keys | .[]] | unique | join(" ")' \
     <(render -f - <<< 'podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}')
-  prints 'grpc-{node_id}.gq.test:443' yq '[.. | select(has("advertised")) | .advertised | select(test("^grpc-"))] | .[0]' \
+  prints 'grpc-{node_id}.gq.test:443' yq -N '.. | select(has("advertised")) | .advertised | select(test("^grpc-"))' \
     <(pod_settings "$(yq 'del(.external.gateway.port)' "$VALUES/gateway.yaml")")
   passed "the values for AWS and OpenShift reach the objects"
 }
