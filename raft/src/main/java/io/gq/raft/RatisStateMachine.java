@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.DamagedReplicaException;
@@ -560,6 +561,11 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
             owner.failed(new GroupFailure(GroupFailure.Kind.ABANDONED, Distrust.ABANDONED.reason(), null));
         }
         return abandoned;
+    }
+
+    @Override
+    public boolean lostLogsAreDetected() {
+        return environment.features().has(Feature.SYNC_WITNESSES);
     }
 
     /** Something that a replica cannot do without was not stored. */

@@ -85,6 +85,21 @@ final class FoundingTest {
     }
 
     @Test
+    void shouldElectALeaderWithTheVoteOfAFounderThatTheFirstLeaderNeverReached() {
+        found(first);
+        found(cluster.host(3));
+        assertThat(first.group(group).leadFirstTerm()).isTrue();
+        cluster.write(group, "a");
+        await().until(() -> cluster.host(3).group(group).status().commitIndex() == 1);
+        first.stop();
+        found(second);
+
+        cluster.lead(group, 3);
+
+        await().until(() -> second.group(group).status().lastIndex() > 1);
+    }
+
+    @Test
     void shouldNotVoteAtCreationBeforeAnUpgradeIsFinalized() {
         first.featureLevel = 3;
 

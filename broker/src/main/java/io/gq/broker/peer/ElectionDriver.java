@@ -185,9 +185,19 @@ public final class ElectionDriver {
             Death death = deaths.get(dead);
             if (death != null) {
                 confirm(death);
+                if (death.looked && reports.keySet().stream().anyMatch(group -> isUnreported(death, group))) {
+                    read(death);
+                    publish(death);
+                }
                 decide(death);
             }
         });
+    }
+
+    /** A replica can open after this broker's last report, and the majority may need it. */
+    private boolean isUnreported(Death death, GroupId group) {
+        return !death.leaderless.containsKey(group)
+                && voters.leaderless(group, death.node).isPresent();
     }
 
     private void died(NodeId node, Verdict.Cause cause) {
@@ -237,13 +247,7 @@ public final class ElectionDriver {
         if (deaths.get(death.node) != death) {
             return;
         }
-        death.leaderless = voters.leaderless(death.node);
-        death.leaderless.forEach((group, state) -> {
-            Reached reached = death.reached.get(group);
-            if (reached == null || reached.term() != state.term()) {
-                death.reached.put(group, new Reached(state.term(), nanoClock.getAsLong(), reached != null));
-            }
-        });
+        read(death);
         if (!death.looked) {
             death.looked = true;
             death.lookedAtNanos = nanoClock.getAsLong();
@@ -262,8 +266,7 @@ public final class ElectionDriver {
             }
             return led;
         });
-        Obituary obituary = obituary(death);
-        alive.get().forEach(other -> post.accept(other, obituary));
+        publish(death);
         Map<NodeId, Reports> others = reportsByDead.getOrDefault(death.node, Map.of());
         if (!others.isEmpty()) {
             confirm(death);
@@ -289,6 +292,21 @@ public final class ElectionDriver {
                     death.groups,
                     elapsed / 1_000_000);
         }
+    }
+
+    private void read(Death death) {
+        death.leaderless = voters.leaderless(death.node);
+        death.leaderless.forEach((group, state) -> {
+            Reached reached = death.reached.get(group);
+            if (reached == null || reached.term() != state.term()) {
+                death.reached.put(group, new Reached(state.term(), nanoClock.getAsLong(), reached != null));
+            }
+        });
+    }
+
+    private void publish(Death death) {
+        Obituary obituary = obituary(death);
+        alive.get().forEach(other -> post.accept(other, obituary));
     }
 
     private void putOffTimeouts(Death death) {

@@ -29,6 +29,22 @@ class ElectionDriverTest {
         assertThat(cluster.decidedAnew).isZero();
     }
 
+    @Test
+    void shouldElectAtOnceWhenAMissingReplicaOpensAfterTheDeath() {
+        ToyCluster cluster = new ToyCluster(3);
+        GroupId group = cluster.group(1, 1, -1, 1);
+        cluster.broker(2).replicas.remove(group);
+        die(cluster, LOST);
+        cluster.advance(500);
+        assertThat(cluster.stood).isEmpty();
+
+        cluster.broker(2).replicas.put(group, new ToyCluster.Replica(1, new LogPosition(0, -1), null));
+        cluster.advance(150);
+
+        assertThat(leader(cluster, 2, group)).isEqualTo(new NodeId(3));
+        assertThat(cluster.stood).hasSize(1);
+    }
+
     /** It says so itself, so nobody waits for another's word, or for the end of its connections. */
     @Test
     void shouldElectAtOnceWhenTheLeadersDiskStalls() {

@@ -216,8 +216,8 @@ final class ToyCluster {
 
         @Override
         public Optional<LeaderlessGroup> leaderless(GroupId group, NodeId of) {
-            Replica r = replica(group);
-            return r.leader == null || r.leader.equals(of)
+            Replica r = replicas.get(group);
+            return r != null && (r.leader == null || r.leader.equals(of))
                     ? Optional.of(new LeaderlessGroup(r.term, r.last, r.leader != null, brokers.keySet()))
                     : Optional.empty();
         }

@@ -92,7 +92,6 @@ class KillTest {
         ProduceResponse first = topics.produce("repeated", 0, batch);
         assertThat(first.hasError()).as(first.toString()).isFalse();
         topics.append("repeated", 0, Topics.bytes("between"));
-        topics.awaitReplicasEqual("repeated"); // the slowest broker may not have opened its new replica yet
 
         topics.leader("repeated", 0).kill();
         ProduceResponse afterLeaderChange = repeat(topics, batch);

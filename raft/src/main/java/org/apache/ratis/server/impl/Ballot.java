@@ -26,18 +26,18 @@ final class Ballot {
     private final RaftPeerId self;
     private final RaftConfigurationImpl members;
     private final long term;
-    private final boolean hasCommits;
+    private final boolean countsEmptyLogs;
     private final Set<RaftPeerId> granted = new HashSet<>();
     private final Set<RaftPeerId> denied = new HashSet<>();
     private int outstanding;
     private boolean decided;
 
-    /** @param hasCommits whether the candidate knows of a committed entry, in which case a voter with an empty log does not count */
-    Ballot(RaftPeerId self, RaftConfigurationImpl members, long term, boolean hasCommits) {
+    /** @param countsEmptyLogs see {@link VotingRights#countsEmptyLogs} */
+    Ballot(RaftPeerId self, RaftConfigurationImpl members, long term, boolean countsEmptyLogs) {
         this.self = self;
         this.members = members;
         this.term = term;
-        this.hasCommits = hasCommits;
+        this.countsEmptyLogs = countsEmptyLogs;
         this.outstanding = members.getOtherPeers(self).size();
     }
 
@@ -54,7 +54,7 @@ final class Ballot {
         if (reply.getTerm() > term) {
             return decide(Verdict.LOST, reply.getTerm());
         }
-        if (reply.getServerReply().getSuccess() && (!hasCommits || !hasEmptyLog(reply))) {
+        if (reply.getServerReply().getSuccess() && (countsEmptyLogs || !hasEmptyLog(reply))) {
             granted.add(voter);
             return members.hasMajority(granted, self) ? decide(Verdict.WON, term) : ifComplete();
         }

@@ -11,7 +11,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.impl.LeaderElection.ConfAndTerm;
 import org.apache.ratis.server.impl.LeaderElection.Phase;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,8 +74,8 @@ final class PooledElection {
     }
 
     private void ask(Phase phase, ConfAndTerm round) {
-        boolean hasCommits = server.getRaftLog().getLastCommittedIndex() >= RaftLog.LEAST_VALID_LOG_INDEX;
-        Ballot ballot = new Ballot(server.getId(), round.getConf(), round.getTerm(), hasCommits);
+        Ballot ballot =
+                new Ballot(server.getId(), round.getConf(), round.getTerm(), VotingRights.countsEmptyLogs(server));
         Ballot.Result immediate = ballot.open();
         if (immediate != null) {
             report(phase, round, immediate);

@@ -26,4 +26,7 @@ public interface UpdatedMachine {
 
     /** See {@link VotingRights#endIfAbandoned}. */
     boolean endIfAbandoned(long term);
+
+    /** Whether every broker detects that a replica has lost its log, and keeps that replica from voting. */
+    boolean lostLogsAreDetected();
 }

@@ -7,6 +7,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
 
 /**
@@ -81,6 +82,15 @@ public final class VotingRights {
      */
     public static boolean endIfAbandoned(RaftServer.Division division, long term) {
         return division.getStateMachine() instanceof UpdatedMachine machine && machine.endIfAbandoned(term);
+    }
+
+    /**
+     * Whether this candidate counts the vote of a replica with an empty log. After the first commit Ratis does not, because that replica may
+     * have lost its disk. But it may also be a founder that the first leader never reached, without whose vote there is no majority.
+     */
+    static boolean countsEmptyLogs(RaftServerImpl server) {
+        return server.getRaftLog().getLastCommittedIndex() < RaftLog.LEAST_VALID_LOG_INDEX
+                || (server.getStateMachine() instanceof UpdatedMachine machine && machine.lostLogsAreDetected());
     }
 
     private static LogPosition dismissal(RaftServerImpl server) {

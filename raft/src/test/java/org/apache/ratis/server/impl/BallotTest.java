@@ -66,13 +66,13 @@ final class BallotTest {
     }
 
     @Test
-    void shouldCountAVoterWithAnEmptyLogOnlyBeforeTheFirstCommit() {
+    void shouldCountAVoterWithAnEmptyLogOnlyIfAllowed() {
         RequestVoteReplyProto empty = vote(true).toBuilder()
                 .setLastEntry(TermIndexProto.newBuilder().setIndex(-1))
                 .build();
 
         assertThat(ballot(members(1, 2, 3)).count(id(2), empty)).isNull();
-        assertThat(new Ballot(id(1), members(1, 2, 3).build(), TERM, false).count(id(2), empty))
+        assertThat(new Ballot(id(1), members(1, 2, 3).build(), TERM, true).count(id(2), empty))
                 .isEqualTo(WON);
     }
 
@@ -95,7 +95,7 @@ final class BallotTest {
     }
 
     private static Ballot ballot(RaftConfigurationImpl.Builder members) {
-        return new Ballot(id(1), members.build(), TERM, true);
+        return new Ballot(id(1), members.build(), TERM, false);
     }
 
     private static RaftConfigurationImpl.Builder members(int... nodes) {
