@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -145,7 +146,7 @@ final class PartitionGroupTest {
             assertThat(behind.fetches).as("the leader's log was purged").isNotEmpty();
 
             behind.stop();
-            Directories.delete(behind.home);
+            Directories.delete(DISK, behind.home);
             stores.remove(behind.id);
             PeerId old = behind.self;
             behind.self = new PeerId(old.node(), TestCluster.incarnation(88));

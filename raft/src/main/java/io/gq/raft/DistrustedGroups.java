@@ -4,6 +4,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.PayloadExtent;
@@ -27,6 +28,7 @@ public final class DistrustedGroups implements GroupTrust {
 
     private static final Logger LOG = LoggerFactory.getLogger(DistrustedGroups.class);
 
+    private final StorageFiles files;
     private final GroupRegistry registry;
     private final Function<GroupId, Path> directory;
     private final WriteAheadLog wal;
@@ -34,7 +36,13 @@ public final class DistrustedGroups implements GroupTrust {
     private final Set<GroupId> marked = ConcurrentHashMap.newKeySet();
 
     /** @param directory of a group's files */
-    DistrustedGroups(GroupRegistry registry, Function<GroupId, Path> directory, WriteAheadLog wal, int entryBytesMax) {
+    DistrustedGroups(
+            StorageFiles files,
+            GroupRegistry registry,
+            Function<GroupId, Path> directory,
+            WriteAheadLog wal,
+            int entryBytesMax) {
+        this.files = files;
         this.registry = registry;
         this.directory = directory;
         this.wal = wal;
@@ -139,7 +147,7 @@ public final class DistrustedGroups implements GroupTrust {
         try {
             wal.restoreIfAbandoned(group);
             Path current = directory.apply(group).resolve("current");
-            LogSalvage salvage = LogSalvage.of(current, entryBytesMax);
+            LogSalvage salvage = LogSalvage.of(files, current, entryBytesMax);
             PayloadExtent extent = payloads.examine(group, salvage.tail());
             LogPosition last = extent.endIndex() - 1 <= extent.checkpoint().index()
                     ? extent.checkpoint()
@@ -147,7 +155,7 @@ public final class DistrustedGroups implements GroupTrust {
             List<PeerId> voters = salvage.voters(last);
             DistrustedHolding holding = new DistrustedHolding(
                     last,
-                    RaftLogFiles.readVote(current).getTerm(),
+                    RaftLogFiles.readVote(files, current).getTerm(),
                     extent.startOffset(),
                     extent.endOffset(),
                     voters.isEmpty() ? registry.find(group).orElseThrow().founders() : voters,

@@ -4,16 +4,16 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.SharedDirectorySync;
 import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.disk.VoteFile;
+import io.gq.raft.disk.WholeFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -35,6 +35,7 @@ final class GroupFiles {
     private static final DateTimeFormatter SET_ASIDE_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
 
+    private final StorageFiles disk;
     private final PeerId self;
     private final InstantSource clock;
     private final Path root;
@@ -44,15 +45,21 @@ final class GroupFiles {
     private final SyncedEnds ends;
 
     /** @param directory of the server; made where it is missing */
-    GroupFiles(Path directory, PeerId self, InstantSource clock, SyncedEnds ends) throws IOException {
+    GroupFiles(StorageFiles disk, Path directory, PeerId self, InstantSource clock, SyncedEnds ends)
+            throws IOException {
+        this.disk = disk;
         this.ends = ends;
         this.self = self;
         this.clock = clock;
         this.root = directory.resolve("groups");
-        this.rootNames = new SharedDirectorySync(root);
+        this.rootNames = new SharedDirectorySync(disk, root);
         this.damaged = directory.resolve("damaged");
-        Files.createDirectories(root);
-        this.registry = new GroupRegistry(directory.resolve("registry"));
+        disk.createDirectories(root);
+        this.registry = new GroupRegistry(disk, directory.resolve("registry"));
+    }
+
+    StorageFiles disk() {
+        return disk;
     }
 
     /** Holds the groups' directories. */
@@ -82,7 +89,7 @@ final class GroupFiles {
             GroupId group, List<PeerId> founders, StateMachineFactory factory, boolean dismissed, LogPosition dismissal)
             throws IOException, DamagedReplicaException {
         Optional<GroupRegistry.Entry> known = registry.find(group);
-        boolean present = Files.exists(directory(group));
+        boolean present = disk.exists(directory(group));
         if (known.isPresent() && known.get().state() == GroupRegistry.State.DELETING) {
             throw new BrokerException(ErrorCode.INVALID_REQUEST, "group " + group + " is being deleted");
         }
@@ -142,19 +149,26 @@ final class GroupFiles {
                 group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, founders, Distrust.UNSYNCED, dismissal));
     }
 
+    /** Creates the group's empty directories without syncing them, and returns the one for its files. */
+    Path createDirectories(GroupId group) throws IOException {
+        Path current = directory(group).resolve("current");
+        disk.createDirectory(directory(group));
+        disk.createDirectory(current);
+        return current;
+    }
+
     private void format(GroupId group, RaftStorageMetadata vote) throws IOException {
-        Directories.delete(directory(group));
-        Path current =
-                Files.createDirectory(Files.createDirectory(directory(group)).resolve("current"));
-        Directories.write(current.resolve(VoteFile.NAME), VoteFile.encode(vote).array());
-        Directories.sync(current);
-        Directories.sync(directory(group));
+        Directories.delete(disk, directory(group));
+        Path current = createDirectories(group);
+        WholeFiles.write(disk, current.resolve(VoteFile.NAME), VoteFile.encode(vote));
+        disk.syncDirectory(current);
+        disk.syncDirectory(directory(group));
         rootNames.sync();
     }
 
     /** Tells a disk that never held the group from one that lost it. */
     Presence presence(GroupId group) {
-        boolean files = Files.exists(directory(group));
+        boolean files = disk.exists(directory(group));
         GroupRegistry.Entry entry = registry.find(group).orElse(null);
         if (entry == null) {
             return files ? Presence.PRESENT : Presence.NONE;
@@ -184,7 +198,7 @@ final class GroupFiles {
 
     /** Deletes all files of the group, which is closed, and forgets it. */
     void delete(GroupId group, StateMachineFactory factory) throws IOException {
-        Directories.delete(directory(group));
+        Directories.delete(disk, directory(group));
         factory.delete(group);
         ends.lowerLog(group, 0);
         registry.remove(group);
@@ -193,13 +207,13 @@ final class GroupFiles {
     /** Moves what is here of a group out of the way, for a person to look at. After a failure it may be called again. */
     private void setAside(GroupId group, StateMachineFactory factory) throws IOException {
         Path target = damaged.resolve(group + "-" + SET_ASIDE_TIME.format(clock.instant()));
-        Files.createDirectories(target);
-        if (Files.exists(directory(group))) {
-            Files.move(directory(group), target.resolve("raft"), StandardCopyOption.ATOMIC_MOVE);
-            Directories.sync(root);
+        disk.createDirectories(target);
+        if (disk.exists(directory(group))) {
+            disk.rename(directory(group), target.resolve("raft"));
+            disk.syncDirectory(root);
         }
         factory.setAside(group, target);
-        Directories.sync(target);
+        disk.syncDirectory(target);
         LOG.warn("damaged group quarantined group={} directory={}", group, target);
     }
 }

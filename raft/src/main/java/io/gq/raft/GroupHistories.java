@@ -140,8 +140,9 @@ final class GroupHistories {
 
     private Optional<Long> storedTerm(GroupId group) {
         try {
-            return Optional.of(RaftLogFiles.readVote(files.directory(group).resolve("current"))
-                    .getTerm());
+            return Optional.of(
+                    RaftLogFiles.readVote(files.disk(), files.directory(group).resolve("current"))
+                            .getTerm());
         } catch (IOException | DamagedReplicaException e) {
             LOG.debug("no stored term group={}", group, e);
             return Optional.empty();

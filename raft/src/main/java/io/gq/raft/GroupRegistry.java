@@ -2,13 +2,14 @@ package io.gq.raft;
 
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.SharedDirectorySync;
+import io.gq.raft.disk.WholeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -73,6 +74,7 @@ final class GroupRegistry {
 
     private static final int LOCKS = 64;
 
+    private final StorageFiles files;
     private final Path directory;
     private final SharedDirectorySync names;
 
@@ -82,12 +84,13 @@ final class GroupRegistry {
     /** New groups that only the write-ahead log has stored; see {@link NewGroups}. */
     private final Map<GroupId, Entry> inMemory = new ConcurrentHashMap<>();
 
-    GroupRegistry(Path directory) throws IOException {
+    GroupRegistry(StorageFiles files, Path directory) throws IOException {
+        this.files = files;
         this.directory = directory;
-        this.names = new SharedDirectorySync(directory);
-        Files.createDirectories(directory);
-        Directories.sync(Directories.parent(directory));
-        Directories.sync(directory); // a process that died may have left an entry whose name is not durable
+        this.names = new SharedDirectorySync(files, directory);
+        files.createDirectories(directory);
+        files.syncDirectory(Directories.parent(directory));
+        files.syncDirectory(directory); // a process that died may have left an entry whose name is not durable
     }
 
     /** The group's entry; empty where the group was never created here. */
@@ -98,14 +101,14 @@ final class GroupRegistry {
                 return Optional.of(unstored);
             }
             Path file = file(group);
-            return Files.exists(file) ? Optional.of(read(file)) : Optional.empty();
+            return files.exists(file) ? Optional.of(read(file)) : Optional.empty();
         }
     }
 
     /** A group of which nobody knows any more whether it voted does not vote, and keeps no other one from being opened. */
-    private static Entry read(Path file) {
+    private Entry read(Path file) {
         try {
-            return decode(file);
+            return decode(files, file);
         } catch (IOException e) {
             return new Entry(State.DISTRUSTED, List.of(), Distrust.damaged(String.valueOf(e.getMessage())));
         }
@@ -118,7 +121,7 @@ final class GroupRegistry {
     }
 
     private void write(GroupId group, byte[] entry) throws IOException {
-        Directories.rewrite(file(group), entry);
+        WholeFiles.rewrite(files, file(group), ByteBuffer.wrap(entry));
         inMemory.remove(group);
         names.sync();
     }
@@ -134,7 +137,7 @@ final class GroupRegistry {
     }
 
     boolean isStored(GroupId group) {
-        return Files.exists(file(group));
+        return files.exists(file(group));
     }
 
     /** Stores a group that is only in memory as CREATING. Its entry in memory still counts. */
@@ -142,7 +145,8 @@ final class GroupRegistry {
         synchronized (lock(group)) {
             Entry unstored = inMemory.get(group);
             if (unstored != null) {
-                Directories.rewrite(file(group), encode(new Entry(State.CREATING, unstored.founders())));
+                WholeFiles.rewrite(
+                        files, file(group), ByteBuffer.wrap(encode(new Entry(State.CREATING, unstored.founders()))));
                 names.sync();
             }
         }
@@ -186,7 +190,8 @@ final class GroupRegistry {
     void remove(GroupId group) throws IOException {
         synchronized (lock(group)) {
             inMemory.remove(group);
-            if (Files.deleteIfExists(file(group))) {
+            if (isStored(group)) {
+                files.delete(file(group));
                 names.sync();
             }
         }
@@ -195,7 +200,7 @@ final class GroupRegistry {
     /** The ids of {@link #all}, without reading their entries. */
     Set<GroupId> ids() {
         Set<GroupId> ids = new HashSet<>(inMemory.keySet()); // first, because entries move from there to the directory
-        Directories.list(directory).stream()
+        Directories.list(files, directory).stream()
                 .map(file -> file.getFileName().toString())
                 .filter(name -> !name.endsWith(".tmp"))
                 .forEach(name -> ids.add(GroupId.parse(name)));
@@ -236,8 +241,8 @@ final class GroupRegistry {
     }
 
     /** @throws IOException where the file does not fit its checksum */
-    static Entry decode(Path file) throws IOException {
-        String text = Files.readString(file);
+    static Entry decode(StorageFiles files, Path file) throws IOException {
+        String text = new String(files.readAll(file), StandardCharsets.UTF_8);
         int end = text.indexOf('\n');
         String body = text.substring(end + 1);
         if (end < 0 || !text.substring(0, end).equals(MAGIC + checksum(body))) {

@@ -2,12 +2,12 @@ package io.gq.raft;
 
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
+import io.gq.core.io.StorageFiles;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.VoteFile;
 import io.gq.raft.wal.GroupCreations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Creates groups whose durability is left to the write-ahead log, so that the partitions of a topic share their syncs. Thread-safe. */
 final class NewGroups implements GroupCreations {
     private final GroupFiles files;
+    private final StorageFiles disk;
     private final GroupRegistry registry;
     private final PeerId self;
     private final Path payloadRoot;
@@ -28,6 +29,7 @@ final class NewGroups implements GroupCreations {
     NewGroups(GroupFiles files, PeerId self, Path payloadRoot) {
         this.self = self;
         this.files = files;
+        this.disk = files.disk();
         this.registry = files.registry();
         this.payloadRoot = payloadRoot;
     }
@@ -38,14 +40,11 @@ final class NewGroups implements GroupCreations {
 
     /** Creates only empty directories, and syncs nothing. */
     void create(GroupId group, List<PeerId> founders) throws IOException {
-        if (!Files.isDirectory(payloadRoot)) {
-            Files.createDirectories(payloadRoot);
-            Directories.sync(Directories.parent(payloadRoot));
-        }
+        disk.createDirectories(payloadRoot);
         registry.putInMemory(group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, founders));
         try {
-            Files.createDirectory(Files.createDirectory(files.directory(group)).resolve("current"));
-            Files.createDirectories(payloadDirectory(group));
+            files.createDirectories(group);
+            disk.createDirectory(payloadDirectory(group));
         } finally {
             created.incrementAndGet();
         }
@@ -54,9 +53,9 @@ final class NewGroups implements GroupCreations {
     @Override
     public synchronized void syncDirectories() throws IOException {
         long covered = created.get();
-        if (covered > synced && Files.isDirectory(payloadRoot)) {
-            Directories.sync(files.root());
-            Directories.sync(payloadRoot);
+        if (covered > synced && disk.isDirectory(payloadRoot)) {
+            disk.syncDirectory(files.root());
+            disk.syncDirectory(payloadRoot);
             synced = covered;
         }
     }
@@ -69,8 +68,7 @@ final class NewGroups implements GroupCreations {
                 .isPresent();
         return registry.isStored(group)
                 && (!distrusted
-                        || Files.exists(
-                                files.directory(group).resolve("current").resolve(VoteFile.NAME)));
+                        || disk.exists(files.directory(group).resolve("current").resolve(VoteFile.NAME)));
     }
 
     @Override
@@ -81,7 +79,7 @@ final class NewGroups implements GroupCreations {
     @Override
     public void register(GroupId group, ByteBuffer registration) throws IOException {
         syncDirectories();
-        Directories.sync(files.directory(group));
+        disk.syncDirectory(files.directory(group));
         registry.store(group, registration);
     }
 
@@ -92,7 +90,7 @@ final class NewGroups implements GroupCreations {
      */
     void resolveUnregistered(@Nullable Distrust distrust, Predicate<GroupId> awaitsRestore) throws IOException {
         Set<String> registered = registry.ids().stream().map(GroupId::toString).collect(Collectors.toSet());
-        for (Path directory : Directories.list(files.root())) {
+        for (Path directory : Directories.list(disk, files.root())) {
             String name = String.valueOf(directory.getFileName());
             if (registered.contains(name) || !isGroup(name)) {
                 continue;
@@ -101,12 +99,12 @@ final class NewGroups implements GroupCreations {
             if (distrust != null) {
                 registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.DISTRUSTED, List.of(), distrust));
             } else if (!awaitsRestore.test(group)
-                    && !Directories.holdsFiles(directory)
-                    && !Directories.holdsFiles(payloadDirectory(group))) {
+                    && !Directories.holdsFiles(disk, directory)
+                    && !Directories.holdsFiles(disk, payloadDirectory(group))) {
                 // If the log has lost the creation unnoticed, this entry keeps the founder from leading term 1 again.
                 registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATING, List.of(self)));
-                Directories.delete(payloadDirectory(group));
-                Directories.delete(directory);
+                Directories.delete(disk, payloadDirectory(group));
+                Directories.delete(disk, directory);
             }
         }
     }

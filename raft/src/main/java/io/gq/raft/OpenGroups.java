@@ -33,6 +33,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.DivisionStart;
+import org.apache.ratis.server.storage.GroupStorage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -159,7 +160,10 @@ final class OpenGroups {
                 files.founders(hosted.id()).stream().map(node.kind()::raftPeer).toList();
         starting.readLock().lock();
         try {
-            DivisionStart.start(server, RaftGroup.valueOf(hosted.raftId(), firstVoters), hosted.directory());
+            DivisionStart.start(
+                    server,
+                    RaftGroup.valueOf(hosted.raftId(), firstVoters),
+                    new GroupStorage(files.disk(), hosted.directory()));
             hosted.gate().open();
         } catch (RuntimeException e) {
             throw new IOException(

@@ -6,6 +6,7 @@ import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
@@ -18,9 +19,6 @@ import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -84,16 +82,17 @@ public final class RaftHost implements GroupHost {
         this.config = config;
         this.environment = environment;
         this.leaderContacts = new LeaderContacts(environment.nanoClock());
-        checkPresent(node);
+        checkPresent(environment.files(), node);
         this.ends = SyncedEnds.read(environment.files(), node.directory(), node.storedLevel(), environment.features());
-        this.files = new GroupFiles(node.directory(), node.self(), environment.clock(), ends);
+        this.files = new GroupFiles(environment.files(), node.directory(), node.self(), environment.clock(), ends);
         ends.create();
         this.newGroups = new NewGroups(files, node.self(), node.payloadDirectory());
         this.wal = openWal(io);
         Distrust lostLog =
                 new Distrust(false, "the broker's write-ahead log or its record of the logs' ends was damaged");
         newGroups.resolveUnregistered(wal.isCorrupt() ? lostLog : null, wal::awaitsRestore);
-        this.distrusted = new DistrustedGroups(files.registry(), files::directory, wal, config.storedEntryBytesMax());
+        this.distrusted = new DistrustedGroups(
+                files.disk(), files.registry(), files::directory, wal, config.storedEntryBytesMax());
         if (wal.isCorrupt()) {
             distrusted.addAll(lostLog);
         }
@@ -103,10 +102,10 @@ public final class RaftHost implements GroupHost {
     }
 
     /** Without its registry and its groups, the server would take groups that it has voted in for new ones. */
-    private static void checkPresent(RaftNode node) {
+    private static void checkPresent(StorageFiles disk, RaftNode node) {
         if (node.storedLevel() >= Feature.SYNC_WITNESSES.level()
                 && Stream.of(SyncedEnds.NAME, "registry", "groups")
-                        .noneMatch(name -> Files.exists(node.directory().resolve(name)))) {
+                        .noneMatch(name -> disk.exists(node.directory().resolve(name)))) {
             throw new BrokerException(
                     ErrorCode.STORAGE_ERROR,
                     node.directory()
@@ -142,7 +141,7 @@ public final class RaftHost implements GroupHost {
      */
     public static RaftHost start(RaftNode node, RaftConfig config, RaftEnvironment environment, IoThreads io)
             throws IOException {
-        checkFree(node);
+        checkFree(node, io);
         RaftHost host = new RaftHost(node, config, environment, io);
         try {
             host.server().start();
@@ -165,10 +164,9 @@ public final class RaftHost implements GroupHost {
         return host;
     }
 
-    private static void checkFree(RaftNode node) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(node.bindHost(), node.bindPort()));
+    private static void checkFree(RaftNode node, IoThreads io) {
+        try {
+            io.checkFree(node.bindHost(), node.bindPort());
         } catch (IOException e) {
             throw inUse(node, e);
         }
@@ -228,7 +226,7 @@ public final class RaftHost implements GroupHost {
         RatisGroup founded = start(group, factory, () -> {
             if (node.kind() == RaftHostKind.PARTITIONS && !attemptedBefore) {
                 newGroups.create(group, founders);
-                return RecoveredLog.empty(current(group), config.storedEntryBytesMax(), vote);
+                return RecoveredLog.empty(files.disk(), current(group), config.storedEntryBytesMax(), vote);
             }
             files.create(group, founders, vote, LogPosition.NONE);
             return readLog(group);

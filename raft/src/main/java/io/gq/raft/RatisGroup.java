@@ -11,7 +11,6 @@ import io.gq.core.replication.Outcome;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
 import io.gq.core.time.Scheduler;
-import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.SnapshotConfiguration;
 import io.gq.raft.leader.Admission;
 import io.gq.raft.leader.CopyThrottle;
@@ -92,7 +91,8 @@ public final class RatisGroup implements GroupReplica {
         try {
             hosted.machine().members().storeDeferred();
             // Applied, so committed; and not older than the snapshot, whose position is fixed by now.
-            LogEntryProto configuration = new ConfigurationFile(hosted.currentDirectory())
+            LogEntryProto configuration = hosted.machine()
+                    .members()
                     .read()
                     .orElseThrow(() -> new IOException("the Raft configuration is damaged"));
             return SnapshotConfiguration.before(configuration, snapshot);

@@ -111,8 +111,11 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
                 : new PayloadRecheck(
                         payloads, this::inLog, owner::damaged, environment.scheduler(), environment.background());
         this.purge = new LogPurge(
-                () -> owner.shareOfEntries(config.laggingEntriesMax()), environment.background(), payloads);
-        this.members = new MemberConfiguration(group, this::currentDirectory, this::cannotKeep);
+                environment.files(),
+                () -> owner.shareOfEntries(config.laggingEntriesMax()),
+                environment.background(),
+                payloads);
+        this.members = new MemberConfiguration(environment.files(), group, this::currentDirectory, this::cannotKeep);
         this.copy = new SnapshotCopy(group, machine, lock, environment, owner, members::beforeInstall);
         this.checkpointed = machine.checkpointed();
         this.applied = checkpointed;

@@ -10,7 +10,6 @@ import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,13 +21,15 @@ import org.jspecify.annotations.Nullable;
 /** What the directory of a Raft server holds that does not run. Changes nothing. */
 public final class StoredGroups {
 
+    private final StorageFiles files;
     private final Path directory;
     private final int entryBytesMax;
     private final int storedLevel;
     private @Nullable SyncedEnds ends;
 
     /** The directory and its level are those of {@link RaftNode}. */
-    public StoredGroups(Path directory, int storedLevel, RaftConfig config) {
+    public StoredGroups(StorageFiles files, Path directory, int storedLevel, RaftConfig config) {
+        this.files = files;
         this.storedLevel = storedLevel;
         this.directory = directory;
         this.entryBytesMax = config.storedEntryBytesMax();
@@ -38,11 +39,11 @@ public final class StoredGroups {
     public List<GroupId> all() throws IOException {
         Set<String> names = new TreeSet<>();
         for (String place : List.of("registry", "groups")) {
-            if (Files.isDirectory(directory.resolve(place))) {
-                for (Path file : Directories.list(directory.resolve(place))) {
+            if (files.isDirectory(directory.resolve(place))) {
+                for (Path file : Directories.list(files, directory.resolve(place))) {
                     String name = String.valueOf(file.getFileName());
                     // Without files, it is a new group that only the write-ahead log has stored.
-                    if (!name.endsWith(".tmp") && Directories.holdsFiles(file)) {
+                    if (!name.endsWith(".tmp") && Directories.holdsFiles(files, file)) {
                         names.add(name);
                     }
                 }
@@ -60,31 +61,31 @@ public final class StoredGroups {
     }
 
     /** Returns the number of records in the write-ahead log. There are none after a clean stop. */
-    public int walRecords(StorageFiles files) throws IOException, DamagedReplicaException {
-        return backlog(files).records();
+    public int walRecords() throws IOException, DamagedReplicaException {
+        return backlog().records();
     }
 
     /** Returns the groups whose files are incomplete until the write-ahead log is replayed, because they are new. */
-    public Set<GroupId> unregistered(StorageFiles files) throws IOException, DamagedReplicaException {
-        return backlog(files).created().stream()
-                .filter(group -> !Files.exists(directory.resolve("registry").resolve(group.toString())))
+    public Set<GroupId> unregistered() throws IOException, DamagedReplicaException {
+        return backlog().created().stream()
+                .filter(group -> !files.exists(directory.resolve("registry").resolve(group.toString())))
                 .collect(Collectors.toSet());
     }
 
-    private WriteAheadLog.Backlog backlog(StorageFiles files) throws IOException, DamagedReplicaException {
-        return WriteAheadLog.verify(files, directory.resolve(RaftHost.WAL_DIRECTORY), ends(files));
+    private WriteAheadLog.Backlog backlog() throws IOException, DamagedReplicaException {
+        return WriteAheadLog.verify(files, directory.resolve(RaftHost.WAL_DIRECTORY), ends());
     }
 
     /**
      * @param checkpoint of the group's machine
      * @throws DamagedReplicaException if the group had stored more entries than the log and the checkpoint hold
      */
-    public void checkEnd(StorageFiles files, GroupId group, LogTail tail, LogPosition checkpoint)
+    public void checkEnd(GroupId group, LogTail tail, LogPosition checkpoint)
             throws IOException, DamagedReplicaException {
-        ends(files).checkLog(group, Math.max(tail.endIndex(), checkpoint.index() + 1));
+        ends().checkLog(group, Math.max(tail.endIndex(), checkpoint.index() + 1));
     }
 
-    private SyncedEnds ends(StorageFiles files) throws IOException {
+    private SyncedEnds ends() throws IOException {
         if (ends == null) {
             ends = SyncedEnds.read(files, directory, storedLevel, () -> storedLevel);
         }
@@ -94,7 +95,7 @@ public final class StoredGroups {
     /** How many damaged replicas were set aside here and still lie there. */
     public int setAside() {
         Path damaged = directory.resolve("damaged");
-        return Files.isDirectory(damaged) ? Directories.list(damaged).size() : 0;
+        return files.isDirectory(damaged) ? Directories.list(files, damaged).size() : 0;
     }
 
     /**
@@ -104,11 +105,11 @@ public final class StoredGroups {
      */
     public String state(GroupId group) throws IOException, DamagedReplicaException {
         Path file = directory.resolve("registry").resolve(group.toString());
-        if (!Files.exists(file)) {
+        if (!files.exists(file)) {
             throw new DamagedReplicaException("the registry entry " + file + " is missing");
         }
         try {
-            return GroupRegistry.decode(file).state().name();
+            return GroupRegistry.decode(files, file).state().name();
         } catch (IOException | RuntimeException e) {
             throw new DamagedReplicaException(String.valueOf(e.getMessage()));
         }
@@ -119,11 +120,11 @@ public final class StoredGroups {
      *
      * @throws DamagedReplicaException where anything is missing or does not fit its checksum: what and where
      */
-    public LogTail log(StorageFiles files, GroupId group) throws IOException, DamagedReplicaException {
+    public LogTail log(GroupId group) throws IOException, DamagedReplicaException {
         Path current = directory.resolve("groups").resolve(group.toString()).resolve("current");
-        if (!Files.isDirectory(current)) {
+        if (!files.isDirectory(current)) {
             throw new DamagedReplicaException("the Raft log " + current + " is missing");
         }
-        return RaftLogFiles.verify(current, entryBytesMax, ends(files).acknowledgedEnd(group));
+        return RaftLogFiles.verify(files, current, entryBytesMax, ends().acknowledgedEnd(group));
     }
 }

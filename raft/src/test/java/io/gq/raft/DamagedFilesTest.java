@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -81,7 +82,7 @@ final class DamagedFilesTest {
         appendAndVote(TestCluster.patientConfig());
         copy(raft, saved);
         restore();
-        Directories.delete(raft.resolve("wal"));
+        Directories.delete(DISK, raft.resolve("wal"));
         Files.delete(raft.resolve(SyncedEnds.NAME));
 
         assertThat(verifies()).isFalse();
@@ -92,7 +93,7 @@ final class DamagedFilesTest {
     void shouldNotStartWithoutTheDirectoryOfTheServer() throws IOException {
         appendAndVote(TestCluster.patientConfig());
         replica.host.stop();
-        Directories.delete(raft);
+        Directories.delete(DISK, raft);
 
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(replica.host::start).hasMessageContaining("start it with an empty data_dir");
@@ -144,11 +145,11 @@ final class DamagedFilesTest {
     }
 
     private boolean verifies() throws IOException {
-        StoredGroups groups = new StoredGroups(raft, Feature.LEVEL_KNOWN, RaftConfig.partitions());
+        StoredGroups groups = new StoredGroups(DISK, raft, Feature.LEVEL_KNOWN, RaftConfig.partitions());
         try {
-            groups.walRecords(files);
+            groups.walRecords();
             groups.state(replica.group);
-            groups.checkEnd(files, replica.group, groups.log(files, replica.group), LogPosition.NONE);
+            groups.checkEnd(replica.group, groups.log(replica.group), LogPosition.NONE);
             return true;
         } catch (DamagedReplicaException e) {
             return false;
@@ -184,7 +185,7 @@ final class DamagedFilesTest {
 
     private void restore() throws IOException {
         replica.host.stop();
-        Directories.delete(replica.host.machineDirectory(replica.group));
+        Directories.delete(DISK, replica.host.machineDirectory(replica.group));
         copy(saved, raft);
     }
 
@@ -198,7 +199,7 @@ final class DamagedFilesTest {
     }
 
     private static void copy(Path from, Path to) throws IOException {
-        Directories.delete(to);
+        Directories.delete(DISK, to);
         TestCluster.copy(from, to);
     }
 }

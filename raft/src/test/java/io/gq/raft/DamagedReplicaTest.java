@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -95,7 +96,8 @@ final class DamagedReplicaTest {
             rebuilt.raft.openEmpty(group, dismissal, rebuilt);
             cluster.get(leading.admit(rebuilt.self, TestCluster.LONG));
             cluster.awaitWords(group, List.of("+w0", "+w1", "+w2", "+w3", "+w4", "after"));
-            assertThat(Directories.list(rebuilt.home.resolve("raft/damaged"))).hasSize(1);
+            assertThat(Directories.list(DISK, rebuilt.home.resolve("raft/damaged")))
+                    .hasSize(1);
         }
     }
 
@@ -116,7 +118,7 @@ final class DamagedReplicaTest {
             host.raft.openEmpty(group, new LogPosition(9, -1), host);
             assertThat(host.machine(group).words()).isEmpty();
             assertThat(host.raft.presence(group)).isEqualTo(Presence.PRESENT);
-            assertThat(Directories.list(host.home.resolve("raft/damaged")))
+            assertThat(Directories.list(DISK, host.home.resolve("raft/damaged")))
                     .singleElement()
                     .satisfies(aside -> {
                         assertThat(aside.resolve("raft/current")).isNotEmptyDirectory();
@@ -271,7 +273,7 @@ final class DamagedReplicaTest {
 
     /** What a power loss may leave of a write over several blocks, which nobody acknowledged: a later one without the first. */
     private static Path openLog(TestCluster.Host host, GroupId group) {
-        return Directories.list(host.groupDirectory(group).resolve("current")).stream()
+        return Directories.list(DISK, host.groupDirectory(group).resolve("current")).stream()
                 .filter(file -> file.getFileName().toString().startsWith("log_inprogress"))
                 .findFirst()
                 .orElseThrow();

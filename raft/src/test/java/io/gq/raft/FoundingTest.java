@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -7,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.gq.core.BrokerException;
 import io.gq.core.Feature;
 import io.gq.core.GroupId;
-import io.gq.core.io.NioStorageFiles;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.SyncedEnds;
@@ -56,7 +56,7 @@ final class FoundingTest {
 
         assertThat(first.group(group).leadership().term()).isOne();
         for (TestCluster.Host host : cluster.hosts.values()) {
-            assertThat(Directories.holdsFiles(host.groupDirectory(group))).isFalse();
+            assertThat(Directories.holdsFiles(DISK, host.groupDirectory(group))).isFalse();
             assertThat(host.home.resolve("raft/registry")).isEmptyDirectory();
             assertThat(host.raft.known()).containsExactly(group);
         }
@@ -114,9 +114,10 @@ final class FoundingTest {
     void shouldRecoverTheGroupFromTheWriteAheadLogAlone() throws IOException {
         foundAndWrite();
         crash(second);
-        assertThat(new StoredGroups(second.home.resolve("raft"), Feature.LEVEL_KNOWN, RaftConfig.partitions()).all())
+        assertThat(new StoredGroups(DISK, second.home.resolve("raft"), Feature.LEVEL_KNOWN, RaftConfig.partitions())
+                        .all())
                 .isEmpty();
-        Directories.delete(second.groupDirectory(group));
+        Directories.delete(DISK, second.groupDirectory(group));
 
         second.start();
         RatisGroup replica = second.open(group, List.of());
@@ -147,7 +148,7 @@ final class FoundingTest {
         foundAndWrite();
         cluster.lead(group, 2);
         long term = second.group(group).leadership().term();
-        assertThat(Directories.holdsFiles(second.groupDirectory(group))).isFalse();
+        assertThat(Directories.holdsFiles(DISK, second.groupDirectory(group))).isFalse();
         crash(second);
 
         second.start();
@@ -166,7 +167,7 @@ final class FoundingTest {
         second.start();
         second.open(group, List.of());
 
-        assertThat(new ConfigurationFile(second.groupDirectory(group).resolve("current")).read())
+        assertThat(new ConfigurationFile(DISK, second.groupDirectory(group).resolve("current")).read())
                 .isPresent();
     }
 
@@ -178,8 +179,8 @@ final class FoundingTest {
             assertThat(snapshot.position().index()).isOne();
         }
         crash(first);
-        assertThat(new StoredGroups(first.home.resolve("raft"), Feature.LEVEL_KNOWN, RaftConfig.partitions())
-                        .unregistered(new NioStorageFiles()))
+        assertThat(new StoredGroups(DISK, first.home.resolve("raft"), Feature.LEVEL_KNOWN, RaftConfig.partitions())
+                        .unregistered())
                 .containsExactly(group);
     }
 
@@ -189,7 +190,7 @@ final class FoundingTest {
         cluster.write(group, "x".repeat(200_000)); // too large for the write-ahead log
         await().until(() -> Files.exists(second.home.resolve("raft/registry").resolve(group.toString())));
         crash(second);
-        Directories.delete(second.groupDirectory(group));
+        Directories.delete(DISK, second.groupDirectory(group));
 
         second.start();
 
@@ -200,7 +201,7 @@ final class FoundingTest {
     void shouldDistrustTheGroupIfTheWriteAheadLogIsLost() throws IOException {
         foundAndWrite();
         crash(second);
-        Directories.delete(second.home.resolve("raft/wal"));
+        Directories.delete(DISK, second.home.resolve("raft/wal"));
 
         second.start();
 
@@ -223,9 +224,9 @@ final class FoundingTest {
     void shouldNotLeadTheFirstTermAgainIfTheLossOfTheCreationWentUnnoticed() throws IOException {
         foundAndWrite();
         crash(first);
-        Directories.delete(first.home.resolve("raft/wal"));
+        Directories.delete(DISK, first.home.resolve("raft/wal"));
         Files.delete(first.home.resolve("raft").resolve(SyncedEnds.NAME));
-        Directories.delete(first.machineDirectory(group));
+        Directories.delete(DISK, first.machineDirectory(group));
         first.start();
         first.stop();
         first.start();
@@ -239,7 +240,7 @@ final class FoundingTest {
         Files.createFile(second.machineDirectory(group));
         assertThatThrownBy(() -> found(second)).isInstanceOf(BrokerException.class);
         Files.delete(second.machineDirectory(group));
-        Directories.delete(second.groupDirectory(group));
+        Directories.delete(DISK, second.groupDirectory(group));
 
         assertThat(second.raft.presence(group)).isEqualTo(Presence.PRESENT);
         RatisGroup replica = second.open(group, List.of());
@@ -270,7 +271,7 @@ final class FoundingTest {
 
         second.start();
         Files.deleteIfExists(obstacle);
-        Directories.delete(another.getParent());
+        Directories.delete(DISK, another.getParent());
 
         assertThat(second.raft.found(group, cluster.peers(), second).status().lastIndex())
                 .isEqualTo(1);
@@ -301,7 +302,7 @@ final class FoundingTest {
         foundAndWrite();
         crash(second);
         Path raft = second.home.resolve("raft");
-        new GroupRegistry(raft.resolve("registry"))
+        new GroupRegistry(DISK, raft.resolve("registry"))
                 .put(
                         group,
                         new GroupRegistry.Entry(
@@ -310,8 +311,8 @@ final class FoundingTest {
         second.start();
 
         assertThat(second.raft.presence(group)).isEqualTo(Presence.DISTRUSTED);
-        assertThat(new StoredGroups(raft, Feature.LEVEL_KNOWN, RaftConfig.partitions())
-                        .log(new NioStorageFiles(), group)
+        assertThat(new StoredGroups(DISK, raft, Feature.LEVEL_KNOWN, RaftConfig.partitions())
+                        .log(group)
                         .endIndex())
                 .isEqualTo(2);
     }
@@ -346,7 +347,7 @@ final class FoundingTest {
         Path running = directory.resolve("running");
         TestCluster.copy(raft, running);
         host.stop();
-        Directories.delete(raft);
+        Directories.delete(DISK, raft);
         TestCluster.copy(running, raft);
     }
 }

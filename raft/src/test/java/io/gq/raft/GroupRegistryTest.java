@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,7 @@ final class GroupRegistryTest {
 
     @Test
     void shouldRememberWhatWasPut() throws Exception {
-        GroupRegistry registry = new GroupRegistry(directory.resolve("registry"));
+        GroupRegistry registry = new GroupRegistry(DISK, directory.resolve("registry"));
         GroupRegistry.Entry entry =
                 new GroupRegistry.Entry(GroupRegistry.State.CREATED, List.of(LoneReplica.SECOND, LoneReplica.THIRD));
 
@@ -29,7 +30,7 @@ final class GroupRegistryTest {
         registry.put(GROUP, entry);
         registry.put(TestCluster.newGroup(), new GroupRegistry.Entry(GroupRegistry.State.DELETING, List.of()));
 
-        GroupRegistry again = new GroupRegistry(directory.resolve("registry"));
+        GroupRegistry again = new GroupRegistry(DISK, directory.resolve("registry"));
         assertThat(again.find(GROUP)).contains(entry);
         assertThat(again.all()).hasSize(2).containsEntry(GROUP, entry);
         again.remove(GROUP);
@@ -39,7 +40,7 @@ final class GroupRegistryTest {
 
     @Test
     void shouldMoveOnOnlyFromTheStateNamed() throws Exception {
-        GroupRegistry registry = new GroupRegistry(directory);
+        GroupRegistry registry = new GroupRegistry(DISK, directory);
         registry.put(GROUP, new GroupRegistry.Entry(GroupRegistry.State.DISTRUSTED, List.of(LoneReplica.SECOND)));
 
         assertThat(registry.move(GROUP, GroupRegistry.State.DISTRUSTED, GroupRegistry.State.CREATED))
@@ -53,7 +54,7 @@ final class GroupRegistryTest {
 
     @Test
     void shouldKeepItsForm() throws Exception {
-        GroupRegistry registry = new GroupRegistry(directory);
+        GroupRegistry registry = new GroupRegistry(DISK, directory);
         registry.put(GROUP, new GroupRegistry.Entry(GroupRegistry.State.CREATED, List.of(LoneReplica.SECOND)));
 
         assertThat(Files.readString(directory.resolve(GROUP.toString())))
@@ -62,7 +63,7 @@ final class GroupRegistryTest {
 
     @Test
     void shouldSayWhyAReplicaIsDistrustedInAFormThatOlderBrokersRead() throws Exception {
-        GroupRegistry registry = new GroupRegistry(directory);
+        GroupRegistry registry = new GroupRegistry(DISK, directory);
         GroupRegistry.Entry damaged = new GroupRegistry.Entry(
                 GroupRegistry.State.DISTRUSTED, List.of(LoneReplica.SECOND), Distrust.damaged("rotten\nhere"));
         GroupRegistry.Entry other = new GroupRegistry.Entry(
@@ -79,7 +80,7 @@ final class GroupRegistryTest {
 
     @Test
     void shouldDistrustAnEntryWhenItWasAltered() throws Exception {
-        GroupRegistry registry = new GroupRegistry(directory);
+        GroupRegistry registry = new GroupRegistry(DISK, directory);
         registry.put(GROUP, new GroupRegistry.Entry(GroupRegistry.State.CREATED, List.of(LoneReplica.SECOND)));
         Path file = directory.resolve(GROUP.toString());
         Files.writeString(file, Files.readString(file).replace("created", "deleting"));
@@ -89,6 +90,6 @@ final class GroupRegistryTest {
             assertThat(entry.state()).isEqualTo(GroupRegistry.State.DISTRUSTED);
             assertThat(entry.distrust().damaged()).isTrue();
         });
-        assertThatThrownBy(() -> GroupRegistry.decode(file)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> GroupRegistry.decode(DISK, file)).isInstanceOf(IOException.class);
     }
 }

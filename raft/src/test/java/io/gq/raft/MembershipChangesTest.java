@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -70,8 +71,8 @@ final class MembershipChangesTest {
             cluster.get(leader.group(group).dismiss(joining.self.node(), TestCluster.LONG));
             cluster.write(group, "a");
             cluster.get(leader.group(group).checkpoint(TestCluster.LONG));
-            Directories.delete(joining.groupDirectory(group));
-            Directories.delete(joining.machineDirectory(group));
+            Directories.delete(DISK, joining.groupDirectory(group));
+            Directories.delete(DISK, joining.machineDirectory(group));
             TestCluster.copy(leader.groupDirectory(group), joining.groupDirectory(group));
             TestCluster.copy(leader.machineDirectory(group), joining.machineDirectory(group));
             joining.start();

@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -115,7 +116,7 @@ final class RaftHostTest {
             TestCluster.Host host = cluster.host(1);
             GroupId group = cluster.create();
             host.raft.close(group);
-            Directories.delete(host.groupDirectory(group));
+            Directories.delete(DISK, host.groupDirectory(group));
 
             assertThatThrownBy(() -> host.open(group, cluster.peers())).hasMessageContaining("its files are gone");
             RatisGroup joining = host.open(group, List.of());
@@ -140,7 +141,7 @@ final class RaftHostTest {
         try (TestCluster cluster = new TestCluster(directory, 1)) {
             TestCluster.Host host = cluster.host(1);
             GroupId group = TestCluster.newGroup();
-            new GroupRegistry(host.home.resolve("raft/registry"))
+            new GroupRegistry(DISK, host.home.resolve("raft/registry"))
                     .put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATING, cluster.peers()));
             Files.createDirectories(current(host, group));
 
@@ -196,7 +197,7 @@ final class RaftHostTest {
             TestCluster.Host host = cluster.host(1);
             GroupId group = cluster.create();
             host.raft.close(group);
-            new GroupRegistry(host.home.resolve("raft/registry"))
+            new GroupRegistry(DISK, host.home.resolve("raft/registry"))
                     .put(group, new GroupRegistry.Entry(GroupRegistry.State.DELETING, List.of()));
 
             assertThatThrownBy(() -> host.open(group, cluster.peers())).hasMessageContaining("is being deleted");

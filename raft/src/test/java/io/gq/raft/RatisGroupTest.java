@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -259,7 +260,7 @@ final class RatisGroupTest {
             TestCluster.words("w", 40).forEach(word -> cluster.write(group, word));
             assertThat(attempts).hasValueBetween(1, 5);
 
-            Directories.delete(obstacle);
+            Directories.delete(DISK, obstacle);
             TestCluster.words("x", 11).forEach(word -> cluster.write(group, word));
             await().atMost(TestCluster.LONG)
                     .until(() -> host.machine(group).checkpointed().index() > 0);

@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -189,7 +190,7 @@ final class ReplicaReturnTest {
                     .orElseThrow();
             PeerId old = wiped.self;
             wiped.stop();
-            Directories.delete(wiped.home);
+            Directories.delete(DISK, wiped.home);
             wiped.self = new PeerId(old.node(), TestCluster.incarnation(77));
             wiped.start();
 
@@ -239,7 +240,7 @@ final class ReplicaReturnTest {
     }
 
     private static Path logFile(Path current) {
-        return Directories.list(current).stream()
+        return Directories.list(DISK, current).stream()
                 .filter(file -> file.getFileName().toString().startsWith("log_"))
                 .findFirst()
                 .orElseThrow();

@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -560,7 +561,7 @@ final class SnapshotFindingsTest {
             List<PeerId> two = List.of(replica.host.self, LoneReplica.SECOND);
             replica.append(leader.append(null, List.of(FakeLeader.configuration(0, two)), 0));
             await().until(() -> new ConfigurationFile(
-                            replica.host.groupDirectory(replica.group).resolve("current"))
+                            DISK, replica.host.groupDirectory(replica.group).resolve("current"))
                     .exists());
             replica.host.fetcher = (group, from, held) -> SnapshotConfiguration.before(
                     FakeLeader.configuration(5, replica.founders()), slowSnapshot(group, from, held));
@@ -640,7 +641,7 @@ final class SnapshotFindingsTest {
         } catch (io.gq.core.replication.DamagedReplicaException e) {
             throw new IOException(e);
         } finally {
-            Directories.delete(scratch);
+            Directories.delete(DISK, scratch);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -76,7 +77,7 @@ final class SurvivorTest {
         cluster.write(group, "last");
         cluster.awaitWords(group, List.of("a", "+b", "new", "last"));
         assertThat(survivor.group(group).members().voters()).containsExactlyInAnyOrderElementsOf(cluster.peers());
-        assertThat(Directories.list(cluster.host(2).home.resolve("raft/damaged")))
+        assertThat(Directories.list(DISK, cluster.host(2).home.resolve("raft/damaged")))
                 .hasSize(1);
     }
 
@@ -145,7 +146,7 @@ final class SurvivorTest {
         var unused = survivor.group(group).admitLearner(returning.self, TestCluster.LONG);
 
         awaitAbandoned(returning);
-        assertThat(RaftLogFiles.readVote(current(returning)).getTerm()).isLessThan(100);
+        assertThat(RaftLogFiles.readVote(DISK, current(returning)).getTerm()).isLessThan(100);
     }
 
     @Test
@@ -160,7 +161,7 @@ final class SurvivorTest {
         survivor.start();
         assertRejected(ErrorCode.REPLICA_DAMAGED, () -> survivor.open(group, List.of()));
         long interrupted = History.startAfter(0, survivor.self.node());
-        LogSalvage.of(current(survivor), 1 << 20)
+        LogSalvage.of(DISK, current(survivor), 1 << 20)
                 .restart(last(survivor), interrupted, RaftHostKind.PARTITIONS.raftPeer(survivor.self));
 
         recover(survivor);

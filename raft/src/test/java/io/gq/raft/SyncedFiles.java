@@ -44,6 +44,11 @@ final class SyncedFiles implements StorageFiles {
     }
 
     @Override
+    public boolean isDirectory(Path path) {
+        return files.isDirectory(path);
+    }
+
+    @Override
     public long modifiedMs(Path path) throws IOException {
         return files.modifiedMs(path);
     }
@@ -56,6 +61,16 @@ final class SyncedFiles implements StorageFiles {
     @Override
     public void createDirectories(Path directory) throws IOException {
         files.createDirectories(directory);
+    }
+
+    @Override
+    public void createDirectory(Path directory) throws IOException {
+        files.createDirectory(directory);
+    }
+
+    @Override
+    public void link(Path file, Path name) throws IOException {
+        files.link(file, name);
     }
 
     @Override

@@ -16,7 +16,7 @@ import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.disk.Directories;
-import io.gq.raft.transport.IoThreads;
+import io.gq.raft.transport.SystemIoThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 /** Some hosts in one process, on ports of their own, with toy machines. */
 public final class TestCluster implements AutoCloseable {
 
+    public static final StorageFiles DISK = new NioStorageFiles();
     static final Duration LONG = Duration.ofSeconds(30);
 
     final Map<Integer, Host> hosts = new TreeMap<>();
@@ -56,7 +57,7 @@ public final class TestCluster implements AutoCloseable {
     volatile MachineMaker maker;
     private final IntFunction<Optional<RaftTls>> tls;
     private final ExecutorService background = Executors.newCachedThreadPool();
-    final IoThreads io;
+    final SystemIoThreads io;
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
     /** What was to run after this long, or longer, waits in {@link #postponed} for the test instead. */
     volatile Duration postponedFrom = Duration.ofDays(1);
@@ -107,7 +108,8 @@ public final class TestCluster implements AutoCloseable {
             IntFunction<Optional<RaftTls>> tls,
             int loops)
             throws IOException {
-        this.io = new IoThreads(loops, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
+        this.io = new SystemIoThreads(
+                loops, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
         this.tls = tls;
         this.directory = directory;
         this.config = config;
@@ -380,7 +382,7 @@ public final class TestCluster implements AutoCloseable {
 
         @Override
         public void delete(GroupId group) throws IOException {
-            Directories.delete(machineDirectory(group));
+            Directories.delete(DISK, machineDirectory(group));
         }
 
         @Override

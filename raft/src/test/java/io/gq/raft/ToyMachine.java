@@ -1,5 +1,7 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
+
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.Entry;
 import io.gq.core.replication.FileWrite;
@@ -10,6 +12,7 @@ import io.gq.core.replication.PayloadStore;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.disk.WholeFiles;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -70,7 +73,7 @@ public final class ToyMachine implements StateMachine, PayloadStore {
         if (Files.exists(file("checkpoint"))) {
             load(Files.readAllBytes(file("checkpoint")));
         }
-        for (Path file : Directories.list(directory)) {
+        for (Path file : Directories.list(DISK, directory)) {
             if (file.getFileName().toString().startsWith("payload-")) {
                 List<String> parts = List.of(file.getFileName().toString().split("-", -1));
                 long index = Long.parseLong(parts.get(1));
@@ -133,7 +136,7 @@ public final class ToyMachine implements StateMachine, PayloadStore {
     @Override
     public synchronized LogPosition checkpoint() throws IOException {
         beforeCheckpoint.run();
-        Directories.replace(file("checkpoint"), save());
+        WholeFiles.replace(DISK, file("checkpoint"), ByteBuffer.wrap(save()));
         checkpointed = applied;
         return checkpointed;
     }
@@ -224,7 +227,7 @@ public final class ToyMachine implements StateMachine, PayloadStore {
         state.get(image);
         synchronized (this) {
             load(image);
-            Directories.replace(file("checkpoint"), image);
+            WholeFiles.replace(DISK, file("checkpoint"), ByteBuffer.wrap(image));
             applied = checkpointed;
             events.add("install " + checkpointed);
             return checkpointed;

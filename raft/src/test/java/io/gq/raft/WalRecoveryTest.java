@@ -1,10 +1,10 @@
 package io.gq.raft;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.Feature;
-import io.gq.core.io.NioStorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.raft.disk.Directories;
 import java.io.IOException;
@@ -48,13 +48,13 @@ final class WalRecoveryTest {
 
         TestCluster.copy(raft, directory.resolve("crashed"));
         replica.host.stop();
-        Directories.delete(raft);
+        Directories.delete(DISK, raft);
         TestCluster.copy(directory.resolve("crashed"), raft);
         Files.write(segment, synced);
     }
 
     private int verifyWal() throws IOException, DamagedReplicaException {
-        return new StoredGroups(raft, Feature.LEVEL_KNOWN, RaftConfig.partitions()).walRecords(new NioStorageFiles());
+        return new StoredGroups(DISK, raft, Feature.LEVEL_KNOWN, RaftConfig.partitions()).walRecords();
     }
 
     @Test
@@ -77,7 +77,7 @@ final class WalRecoveryTest {
     @Test
     void shouldDistrustTheReplicaWhenTheLogIsCorrupt() throws Exception {
         appendVoteAndLosePower();
-        Path wal = Directories.list(raft.resolve("wal")).get(0);
+        Path wal = Directories.list(DISK, raft.resolve("wal")).get(0);
         byte[] bytes = Files.readAllBytes(wal);
         bytes[20] ^= 1;
         Files.write(wal, bytes);
@@ -91,7 +91,7 @@ final class WalRecoveryTest {
     @Test
     void shouldDistrustTheReplicaWhenTheLogWasDeleted() throws Exception {
         appendVoteAndLosePower();
-        Directories.delete(raft.resolve("wal"));
+        Directories.delete(DISK, raft.resolve("wal"));
         assertThatThrownBy(this::verifyWal).hasMessageContaining("are missing");
 
         replica.host.start();

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -189,6 +190,11 @@ public final class FaultyFiles implements StorageFiles {
     }
 
     @Override
+    public synchronized boolean isDirectory(Path path) {
+        return exists(path) && names.isDirectory(path.normalize());
+    }
+
+    @Override
     public synchronized long modifiedMs(Path path) throws IOException {
         checkPower();
         return content(path.normalize()).modifiedMs();
@@ -216,6 +222,32 @@ public final class FaultyFiles implements StorageFiles {
         createDirectories(parent);
         change(() -> names.create(name, FileNames.Node.directory()));
         change(() -> names.sync(parent));
+    }
+
+    @Override
+    public synchronized void createDirectory(Path directory) throws IOException {
+        checkPower();
+        if (!names.isDirectory(directory.normalize())) {
+            create(directory.normalize(), FileNames.Node.directory());
+        }
+    }
+
+    @Override
+    public synchronized void link(Path file, Path name) throws IOException {
+        checkPower();
+        FileNames.Node node = names.get(file.normalize());
+        if (node == null || node.isDirectory()) {
+            throw new NoSuchFileException(file.toString());
+        }
+        create(name.normalize(), node);
+    }
+
+    private void create(Path name, FileNames.Node node) throws IOException {
+        if (names.get(name) != null) {
+            throw new FileAlreadyExistsException(name.toString());
+        }
+        checkDirectory(name.getParent());
+        change(() -> names.create(name, node));
     }
 
     @Override

@@ -45,6 +45,11 @@ public final class SyncCount implements StorageFiles {
     }
 
     @Override
+    public boolean isDirectory(Path path) {
+        return files.isDirectory(path);
+    }
+
+    @Override
     public long modifiedMs(Path path) throws IOException {
         return files.modifiedMs(path);
     }
@@ -57,6 +62,16 @@ public final class SyncCount implements StorageFiles {
     @Override
     public void createDirectories(Path directory) throws IOException {
         files.createDirectories(directory);
+    }
+
+    @Override
+    public void createDirectory(Path directory) throws IOException {
+        files.createDirectory(directory);
+    }
+
+    @Override
+    public void link(Path file, Path name) throws IOException {
+        files.link(file, name);
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.gq.broker.config.ServerConfig;
 import io.gq.broker.tls.Certificates;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.raft.transport.IoThreads;
+import io.gq.raft.transport.SystemIoThreads;
 import io.grpc.ServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param io has the event loops of the connections, and outlives the servers
  */
-public record NettyServers(ServerConfig limits, Certificates certificates, IoThreads io) {
+public record NettyServers(ServerConfig limits, Certificates certificates, SystemIoThreads io) {
 
     /** With Netty's default of 64 KB, a fetch response takes a system call and a round of flow control for each 64 KB. */
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 << 10, 1 << 20);

@@ -2,7 +2,7 @@ package io.gq.broker.node;
 
 import io.gq.core.time.Scheduler;
 import io.gq.core.time.Waits;
-import io.gq.raft.transport.IoThreads;
+import io.gq.raft.transport.SystemIoThreads;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
@@ -54,7 +54,7 @@ public final class RuntimeThreads implements NodeThreads {
     private final ExecutorService scrubbing;
     private final ExecutorService audit;
     private final ExecutorService passwords;
-    private final IoThreads raftIo;
+    private final SystemIoThreads raftIo;
 
     /**
      * @param cores processors to plan for
@@ -79,7 +79,7 @@ public final class RuntimeThreads implements NodeThreads {
         passwords = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(PASSWORDS_QUEUED_MAX), named("gq-passwords"));
         serving = Executors.newFixedThreadPool(callThreads, prompt("gq-serving"));
-        raftIo = new IoThreads(
+        raftIo = new SystemIoThreads(
                 Math.max(1, Math.min(RAFT_IO_THREADS_MAX, cores / 2)), RuntimeThreads::prompt, RuntimeThreads::named);
         calls = Executors.newCachedThreadPool(named("gq-calls"));
         transfers = Executors.newCachedThreadPool(patient("gq-transfers"));
@@ -228,7 +228,7 @@ public final class RuntimeThreads implements NodeThreads {
     }
 
     /** Moves what Raft servers say to each other. */
-    IoThreads raftIo() {
+    SystemIoThreads raftIo() {
         return raftIo;
     }
 

@@ -18,7 +18,7 @@ import io.gq.raft.RaftConfig;
 import io.gq.raft.RaftEnvironment;
 import io.gq.raft.RaftHost;
 import io.gq.raft.RaftNode;
-import io.gq.raft.transport.IoThreads;
+import io.gq.raft.transport.SystemIoThreads;
 import io.grpc.ServerBuilder;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -58,7 +58,7 @@ record TcpNetwork(BrokerConfig config, Certificates certificates, RuntimeThreads
     @Override
     public FrontDoor kafkaDoor(
             KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered) {
-        IoThreads io = threads.raftIo();
+        SystemIoThreads io = threads.raftIo();
         return new KafkaFrontDoor(environment, io.loops(), io::inRound, listeners, registered);
     }
 

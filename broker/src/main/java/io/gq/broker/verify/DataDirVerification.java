@@ -112,7 +112,7 @@ public final class DataDirVerification {
     private ClusterImage controller(String clusterId) {
         GroupId group = ControllerHost.groupOf(clusterId);
         StoredGroups groups =
-                new StoredGroups(directory.path().resolve("controller/raft"), level, RaftConfig.controller());
+                new StoredGroups(files, directory.path().resolve("controller/raft"), level, RaftConfig.controller());
         Path machine = directory.path().resolve("controller/machine");
         ControllerStateMachine controller = new ControllerStateMachine(group, machine, files, published -> {});
         try {
@@ -123,8 +123,8 @@ public final class DataDirVerification {
                 return ClusterImage.EMPTY;
             }
             groups.state(group);
-            LogTail tail = groups.log(files, group);
-            groups.checkEnd(files, group, tail, controller.open(tail));
+            LogTail tail = groups.log(group);
+            groups.checkEnd(group, tail, controller.open(tail));
             for (Entry entry : tail.commands()) {
                 controller.apply(entry); // committed or not: only for the names of new topics
             }
@@ -138,7 +138,7 @@ public final class DataDirVerification {
     }
 
     private void partitions(String server, ClusterImage image, @Nullable StateStore tables) {
-        StoredGroups groups = new StoredGroups(directory.path().resolve(server), level, RaftConfig.partitions());
+        StoredGroups groups = new StoredGroups(files, directory.path().resolve(server), level, RaftConfig.partitions());
         setAside += groups.setAside();
         List<GroupId> all;
         try {
@@ -162,11 +162,11 @@ public final class DataDirVerification {
     /** Returns the new groups that only a replay completes. */
     private Set<GroupId> writeAheadLog(StoredGroups groups, Path place) {
         try {
-            int records = groups.walRecords(files);
+            int records = groups.walRecords();
             if (records > 0) {
                 found("wal", place, records + " records, which the next start replays", List.of());
             }
-            return groups.unregistered(files);
+            return groups.unregistered();
         } catch (DamagedReplicaException | IOException e) {
             found("wal", place, "", List.of(String.valueOf(e.getMessage())));
             return Set.of();
@@ -187,7 +187,7 @@ public final class DataDirVerification {
             if (state.equals("CREATING") || state.equals("DELETING")) {
                 summary = state.equals("CREATING") ? "incomplete, will be created again" : "being deleted";
             } else {
-                LogTail tail = groups.log(files, group);
+                LogTail tail = groups.log(group);
                 summary = "log [" + tail.startIndex() + "," + tail.endIndex() + ")";
                 if (tables == null) {
                     damage.add("records not checked because the state store is unreadable");
@@ -195,7 +195,7 @@ public final class DataDirVerification {
                     Path segments = directory.path().resolve("partitions").resolve(group.toString());
                     StoredPartition stored = new PartitionExamination(files, tables).verify(group, segments, tail);
                     damage.addAll(stored.damage());
-                    groups.checkEnd(files, group, tail, stored.checkpoint());
+                    groups.checkEnd(group, tail, stored.checkpoint());
                     summary += " offsets [" + stored.startOffset() + "," + stored.endOffset() + ") bytes "
                             + stored.bytes();
                 }

@@ -25,6 +25,11 @@ record ReadOnlyFiles(StorageFiles files) implements StorageFiles {
     }
 
     @Override
+    public boolean isDirectory(Path path) {
+        return files.isDirectory(path);
+    }
+
+    @Override
     public long modifiedMs(Path path) throws IOException {
         return files.modifiedMs(path);
     }
@@ -36,6 +41,12 @@ record ReadOnlyFiles(StorageFiles files) implements StorageFiles {
 
     @Override
     public void createDirectories(Path directory) {}
+
+    @Override
+    public void createDirectory(Path directory) {}
+
+    @Override
+    public void link(Path file, Path name) {}
 
     @Override
     public void delete(Path path) {}

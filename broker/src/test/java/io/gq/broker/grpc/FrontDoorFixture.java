@@ -27,7 +27,7 @@ import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.Services;
-import io.gq.raft.transport.IoThreads;
+import io.gq.raft.transport.SystemIoThreads;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -58,7 +58,7 @@ public final class FrontDoorFixture implements AutoCloseable {
     final GrpcFrontDoor door;
 
     private final ExecutorService executor = Executors.newFixedThreadPool(4);
-    private final IoThreads io = new IoThreads(2, RuntimeThreads::named, RuntimeThreads::named);
+    private final SystemIoThreads io = new SystemIoThreads(2, RuntimeThreads::named, RuntimeThreads::named);
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** @param settings "key=value" each */

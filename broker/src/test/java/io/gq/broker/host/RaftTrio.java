@@ -20,7 +20,7 @@ import io.gq.raft.RaftHost;
 import io.gq.raft.RaftHostKind;
 import io.gq.raft.RaftNode;
 import io.gq.raft.RatisGroup;
-import io.gq.raft.transport.IoThreads;
+import io.gq.raft.transport.SystemIoThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,8 +55,8 @@ final class RaftTrio implements MemberChanges, AutoCloseable {
     private final AddressBook addresses = new AddressBook();
     private final ExecutorService background = Executors.newCachedThreadPool();
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(1);
-    private final IoThreads io =
-            new IoThreads(1, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
+    private final SystemIoThreads io =
+            new SystemIoThreads(1, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
 
     RaftTrio(Path directory, GroupId group) throws IOException {
         this(directory, group, RaftConfig.partitions());

@@ -32,8 +32,18 @@ public final class GatedFiles implements StorageFiles {
     }
 
     @Override
+    public byte[] readAll(Path path) throws IOException {
+        return files.readAll(path);
+    }
+
+    @Override
     public boolean exists(Path path) {
         return files.exists(path);
+    }
+
+    @Override
+    public boolean isDirectory(Path path) {
+        return files.isDirectory(path);
     }
 
     @Override
@@ -49,6 +59,16 @@ public final class GatedFiles implements StorageFiles {
     @Override
     public void createDirectories(Path directory) throws IOException {
         files.createDirectories(directory);
+    }
+
+    @Override
+    public void createDirectory(Path directory) throws IOException {
+        files.createDirectory(directory);
+    }
+
+    @Override
+    public void link(Path file, Path name) throws IOException {
+        files.link(file, name);
     }
 
     @Override

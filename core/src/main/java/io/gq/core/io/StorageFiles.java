@@ -43,6 +43,8 @@ public interface StorageFiles {
 
     boolean exists(Path path);
 
+    boolean isDirectory(Path path);
+
     /** When the file was last written, by the wall clock of this machine as it was then, or as whoever copied the file says. */
     long modifiedMs(Path path) throws IOException;
 
@@ -51,6 +53,16 @@ public interface StorageFiles {
 
     /** Makes a directory and those above it, durably; does nothing where it exists. */
     void createDirectories(Path directory) throws IOException;
+
+    /** Makes a directory unless it exists. Its parent must exist. Durable after {@link #syncDirectory} of the parent. */
+    void createDirectory(Path directory) throws IOException;
+
+    /**
+     * Gives a file a second name, which must not exist. Durable after {@link #syncDirectory}.
+     *
+     * @throws UnsupportedOperationException if the file system has no hard links
+     */
+    void link(Path file, Path name) throws IOException;
 
     /** Deletes a file or an empty directory; does nothing where it does not exist. */
     void delete(Path path) throws IOException;

@@ -1,14 +1,14 @@
 package io.gq.raft.disk;
 
+import io.gq.core.io.StorageFile;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -50,13 +50,15 @@ public final class ConfigurationFile {
 
     private record Sum(long index, String crc) {}
 
+    private final StorageFiles files;
     private final Path file;
     private final Path whole;
     private final Path sum;
     private final Path ofSnapshot;
 
     /** @param directory the group's {@code current} directory */
-    public ConfigurationFile(Path directory) {
+    public ConfigurationFile(StorageFiles files, Path directory) {
+        this.files = files;
         this.file = directory.resolve(NAME);
         this.whole = directory.resolve(WHOLE);
         this.sum = directory.resolve(SUM);
@@ -64,7 +66,7 @@ public final class ConfigurationFile {
     }
 
     public boolean exists() {
-        return Files.exists(file);
+        return files.exists(file);
     }
 
     /** What Ratis wrote last, or what goes with a later snapshot; empty where the former is not there or not whole. */
@@ -95,7 +97,7 @@ public final class ConfigurationFile {
      */
     public void mend(LogTail tail, LogPosition checkpoint) throws IOException, DamagedReplicaException {
         boolean mayNeedOfSnapshot = tail.endIndex() <= checkpoint.index();
-        if (Files.exists(ofSnapshot) && parseOfSnapshot().isEmpty() && mayNeedOfSnapshot) {
+        if (files.exists(ofSnapshot) && parseOfSnapshot().isEmpty() && mayNeedOfSnapshot) {
             throw new DamagedReplicaException("the snapshot's configuration in " + ofSnapshot + " is unreadable");
         }
         installed(checkpoint);
@@ -105,7 +107,7 @@ public final class ConfigurationFile {
                 // It may be that of a snapshot that was not installed, which an append would remove; else the log holds
                 // it.
                 link(whole, file);
-                Directories.sync(Directories.parent(file));
+                files.syncDirectory(Directories.parent(file));
             }
             return;
         }
@@ -126,9 +128,9 @@ public final class ConfigurationFile {
         if (kept) {
             link(whole, file);
         } else {
-            Files.deleteIfExists(file);
+            files.delete(file);
         }
-        Directories.sync(Directories.parent(file));
+        files.syncDirectory(Directories.parent(file));
     }
 
     /**
@@ -173,7 +175,7 @@ public final class ConfigurationFile {
             keep();
         } else {
             if (!holds(whole, entry)) {
-                Directories.rewrite(whole, entry.toByteArray());
+                WholeFiles.rewrite(files, whole, ByteBuffer.wrap(entry.toByteArray()));
             }
             link(whole, file);
         }
@@ -189,7 +191,7 @@ public final class ConfigurationFile {
         if (parse(whole).isEmpty() && parse(file).isPresent()) {
             keep(); // Ratis may write this one before anything is installed
         }
-        Directories.replace(ofSnapshot, SnapshotConfiguration.encode(configuration));
+        WholeFiles.replace(files, ofSnapshot, ByteBuffer.wrap(SnapshotConfiguration.encode(configuration)));
     }
 
     /**
@@ -203,9 +205,9 @@ public final class ConfigurationFile {
         if (own.isPresent()) {
             Optional<LogEntryProto> written = parse(file);
             written(newer(written.isPresent() ? written : parse(whole), own).orElseThrow());
-            Directories.sync(Directories.parent(file));
+            files.syncDirectory(Directories.parent(file));
         }
-        Files.deleteIfExists(ofSnapshot);
+        files.delete(ofSnapshot);
     }
 
     /** Ratis could not write the next one: the one before it stays in force until that comes again, from the log or a leader. */
@@ -220,23 +222,33 @@ public final class ConfigurationFile {
         String said = entry.getIndex() + " " + crc(entry);
         Path temporary = sum.resolveSibling(SUM + ".tmp");
         try {
-            Files.writeString(temporary, said + " " + crc(said.getBytes(StandardCharsets.UTF_8)));
-            Files.move(temporary, sum, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            try (StorageFile written = files.open(temporary)) {
+                written.truncate(0);
+                written.write(
+                        StandardCharsets.UTF_8.encode(said + " " + crc(said.getBytes(StandardCharsets.UTF_8))), 0);
+            }
+            files.rename(temporary, sum);
         } catch (IOException e) {
             LOG.debug("checksum of the configuration was not written file={}", sum, e);
-            if (!sum.toFile()
-                    .delete()) { // it may be of another configuration with the same index, and needs no room to go
-                LOG.debug("checksum of a configuration before stays file={}", sum);
-            }
+            forgetSum();
+        }
+    }
+
+    /** It may be of another configuration with the same index, and deleting it needs no room. */
+    private void forgetSum() {
+        try {
+            files.delete(sum);
+        } catch (IOException e) {
+            LOG.debug("checksum of a configuration before stays file={}", sum, e);
         }
     }
 
     /** Empty where there is none, or it is not whole itself. */
     private Optional<Sum> sum() throws IOException {
-        if (!Files.exists(sum)) {
+        if (!files.exists(sum)) {
             return Optional.empty();
         }
-        Matcher line = SUM_LINE.matcher(new String(Files.readAllBytes(sum), StandardCharsets.ISO_8859_1));
+        Matcher line = SUM_LINE.matcher(new String(files.readAll(sum), StandardCharsets.ISO_8859_1));
         try {
             return line.matches()
                             && crc(line.group(1).getBytes(StandardCharsets.UTF_8))
@@ -265,7 +277,7 @@ public final class ConfigurationFile {
             link(file, whole);
         } catch (IOException | UnsupportedOperationException e) {
             LOG.debug("configuration is not kept by a second name file={}", file, e);
-            Files.deleteIfExists(whole); // it would be an older one
+            files.delete(whole); // it would be an older one
         }
     }
 
@@ -281,7 +293,7 @@ public final class ConfigurationFile {
     void rollBackTo(LogEntryProto entry) throws IOException {
         if (read().filter(stored -> stored.getIndex() > entry.getIndex()).isPresent()) {
             forgetKept();
-            Directories.replace(file, entry.toByteArray());
+            WholeFiles.replace(files, file, ByteBuffer.wrap(entry.toByteArray()));
             forgetOfSnapshot();
         }
     }
@@ -290,33 +302,33 @@ public final class ConfigurationFile {
     void delete() throws IOException {
         forgetKept();
         forgetOfSnapshot();
-        Files.deleteIfExists(file);
+        files.delete(file);
     }
 
     /** What is kept beside the file is of another time than what that is to hold from now on. */
     void forgetKept() throws IOException {
-        Files.deleteIfExists(whole);
-        Files.deleteIfExists(sum);
+        files.delete(whole);
+        files.delete(sum);
     }
 
     /** The file holds what the configuration of a snapshot said. */
     void forgetOfSnapshot() throws IOException {
-        Files.deleteIfExists(ofSnapshot);
+        files.delete(ofSnapshot);
     }
 
-    private static void link(Path from, Path to) throws IOException {
+    private void link(Path from, Path to) throws IOException {
         Path temporary = to.resolveSibling(to.getFileName() + ".link");
-        Files.deleteIfExists(temporary);
-        Files.createLink(temporary, from);
-        Files.move(temporary, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Files.deleteIfExists(temporary); // which a rename onto another name of the same file leaves
+        files.delete(temporary);
+        files.link(from, temporary);
+        files.rename(temporary, to);
+        files.delete(temporary); // which a rename onto another name of the same file leaves
     }
 
     private Optional<LogEntryProto> parseOfSnapshot() throws IOException {
-        if (!Files.exists(ofSnapshot)) {
+        if (!files.exists(ofSnapshot)) {
             return Optional.empty();
         }
-        byte[] bytes = Files.readAllBytes(ofSnapshot);
+        byte[] bytes = files.readAll(ofSnapshot);
         try {
             return Optional.of(SnapshotConfiguration.decode(ByteBuffer.wrap(bytes)));
         } catch (IOException e) {
@@ -327,11 +339,11 @@ public final class ConfigurationFile {
 
     /** What the file holds; empty where it is not what was written. Of one with another index than the checksum's only the form is known. */
     private Optional<LogEntryProto> parse(Path from) throws IOException {
-        if (!Files.exists(from)) {
+        if (!files.exists(from)) {
             return Optional.empty();
         }
         try {
-            Optional<LogEntryProto> entry = Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(from)))
+            Optional<LogEntryProto> entry = Optional.of(LogEntryProto.parseFrom(files.readAll(from)))
                     .filter(LogEntryProto::hasConfigurationEntry);
             Optional<Sum> known = sum();
             return entry.filter(read -> known.isEmpty()

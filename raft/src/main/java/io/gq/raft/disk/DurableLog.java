@@ -36,9 +36,9 @@ public final class DurableLog {
             StorageFiles files,
             RaftLogFiles.Visitor visitor)
             throws IOException, DamagedReplicaException {
-        LogTail tail = read(directory, entryBytesMax, acknowledgedEnd, visitor);
+        LogTail tail = read(files, directory, entryBytesMax, acknowledgedEnd, visitor);
         if (synced) {
-            List<RaftLogFiles.Segment> segments = RaftLogFiles.segments(directory);
+            List<RaftLogFiles.Segment> segments = RaftLogFiles.segments(files, directory);
             if (!segments.isEmpty() && segments.get(segments.size() - 1).open()) {
                 writeAnew(segments.get(segments.size() - 1).file(), files);
             }
@@ -47,10 +47,11 @@ public final class DurableLog {
         return tail;
     }
 
-    private static LogTail read(Path directory, int entryBytesMax, long acknowledgedEnd, RaftLogFiles.Visitor visitor)
+    private static LogTail read(
+            StorageFiles files, Path directory, int entryBytesMax, long acknowledgedEnd, RaftLogFiles.Visitor visitor)
             throws IOException, DamagedReplicaException {
         try {
-            return RaftLogFiles.read(directory, entryBytesMax, acknowledgedEnd, visitor);
+            return RaftLogFiles.read(files, directory, entryBytesMax, acknowledgedEnd, visitor);
         } catch (FileSystemException e) {
             throw e; // of names, permissions and the like
         } catch (IOException e) {

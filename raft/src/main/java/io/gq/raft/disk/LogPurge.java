@@ -1,5 +1,6 @@
 package io.gq.raft.disk;
 
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.PayloadStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,11 +22,14 @@ public final class LogPurge {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogPurge.class);
 
+    private final StorageFiles files;
     private final LongSupplier laggingEntriesMax;
     private final Executor background;
     private final @Nullable PayloadStore payloads;
 
-    public LogPurge(LongSupplier laggingEntriesMax, Executor background, @Nullable PayloadStore payloads) {
+    public LogPurge(
+            StorageFiles files, LongSupplier laggingEntriesMax, Executor background, @Nullable PayloadStore payloads) {
+        this.files = files;
         this.laggingEntriesMax = laggingEntriesMax;
         this.background = background;
         this.payloads = payloads;
@@ -55,7 +59,7 @@ public final class LogPurge {
 
     private void afterPurge(Path directory, RaftLog log, long lastIndex) {
         try {
-            Directories.sync(directory);
+            files.syncDirectory(directory);
         } catch (IOException e) {
             LOG.warn("sync after purge failed, payload is kept directory={}", directory, e);
             return;

@@ -1,14 +1,13 @@
 package io.gq.raft.disk;
 
 import io.gq.core.PeerId;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,13 +34,16 @@ public final class LogSalvage {
             LogPosition entry,
             @Nullable RaftConfigurationProto configuration) {}
 
+    private final StorageFiles files;
     private final Path directory;
     private final List<Place> places = new ArrayList<>();
     private final LogTail tail;
 
-    private LogSalvage(Path directory, int entryBytesMax) throws IOException, DamagedReplicaException {
+    private LogSalvage(StorageFiles files, Path directory, int entryBytesMax)
+            throws IOException, DamagedReplicaException {
+        this.files = files;
         this.directory = directory;
-        this.tail = RaftLogFiles.readWhole(directory, entryBytesMax, this::found);
+        this.tail = RaftLogFiles.readWhole(files, directory, entryBytesMax, this::found);
     }
 
     /**
@@ -50,8 +52,9 @@ public final class LogSalvage {
      * @param directory the group's {@code current} directory
      * @throws DamagedReplicaException where term, vote or configuration are not whole
      */
-    public static LogSalvage of(Path directory, int entryBytesMax) throws IOException, DamagedReplicaException {
-        return new LogSalvage(directory, entryBytesMax);
+    public static LogSalvage of(StorageFiles files, Path directory, int entryBytesMax)
+            throws IOException, DamagedReplicaException {
+        return new LogSalvage(files, directory, entryBytesMax);
     }
 
     private void found(RaftLogFiles.Segment segment, int position, int end, LogEntryProto entry) {
@@ -97,7 +100,7 @@ public final class LogSalvage {
                 index = place.entry().index();
             }
         }
-        LogEntryProto committed = new ConfigurationFile(directory).read().orElse(null);
+        LogEntryProto committed = new ConfigurationFile(files, directory).read().orElse(null);
         if (committed != null && committed.getIndex() > index) {
             inForce = committed.getConfigurationEntry();
         }
@@ -121,29 +124,28 @@ public final class LogSalvage {
      */
     public void cut(LogPosition last) throws IOException, DamagedReplicaException {
         Optional<LogEntryProto> moved = movedConfiguration(last);
-        List<RaftLogFiles.Segment> files = new ArrayList<>(RaftLogFiles.segments(directory));
-        Collections.reverse(files);
-        for (RaftLogFiles.Segment file : files) {
+        List<RaftLogFiles.Segment> segments = new ArrayList<>(RaftLogFiles.segments(files, directory));
+        Collections.reverse(segments);
+        for (RaftLogFiles.Segment file : segments) {
             Place kept = lastPlace(file, last.index());
             if (kept == null) {
-                Files.delete(file.file());
+                files.delete(file.file());
             } else if (file.open()) {
-                RaftLogFiles.cut(file.file(), kept.end());
+                RaftLogFiles.cut(files, file.file(), kept.end());
             } else if (kept.entry().index() < file.endIndex()) {
-                RaftLogFiles.cut(file.file(), kept.end());
-                Files.move(
-                        file.file(),
-                        directory.resolve("log_inprogress_" + file.startIndex()),
-                        StandardCopyOption.ATOMIC_MOVE);
+                RaftLogFiles.cut(files, file.file(), kept.end());
+                files.rename(file.file(), directory.resolve("log_inprogress_" + file.startIndex()));
             }
         }
         if (moved.isPresent()) {
-            new ConfigurationFile(directory).forgetKept();
-            Directories.replace(
-                    directory.resolve(ConfigurationFile.NAME), moved.get().toByteArray());
-            new ConfigurationFile(directory).forgetOfSnapshot(); // not before: it may be what was moved
+            new ConfigurationFile(files, directory).forgetKept();
+            WholeFiles.replace(
+                    files,
+                    directory.resolve(ConfigurationFile.NAME),
+                    ByteBuffer.wrap(moved.get().toByteArray()));
+            new ConfigurationFile(files, directory).forgetOfSnapshot(); // not before: it may be what was moved
         }
-        Directories.sync(directory);
+        files.syncDirectory(directory);
     }
 
     /**
@@ -151,7 +153,7 @@ public final class LogSalvage {
      * the middle it can be run again, on a new instance.
      */
     public void restart(LogPosition last, long term, RaftPeer member) throws IOException, DamagedReplicaException {
-        ConfigurationFile configuration = new ConfigurationFile(directory);
+        ConfigurationFile configuration = new ConfigurationFile(files, directory);
         Place end = placeOf(last.index());
         if (end != null && end.configuration() != null) {
             // A later configuration would keep the cut from succeeding, and is about to be replaced anyway.
@@ -162,12 +164,12 @@ public final class LogSalvage {
             configuration.delete(); // it would have the index of the new one
         }
         // The term comes first, because a log must not hold an entry of a later term than the stored one.
-        Directories.replace(
+        WholeFiles.replace(
+                files,
                 directory.resolve(VoteFile.NAME),
-                VoteFile.encode(RaftStorageMetadata.valueOf(term, member.getId()))
-                        .array());
+                VoteFile.encode(RaftStorageMetadata.valueOf(term, member.getId())));
         if (end == null || !end.entry().equals(last)) {
-            RaftLogFiles.deleteFrom(directory, 0); // the checkpoint covers what is left
+            RaftLogFiles.deleteFrom(files, directory, 0); // the checkpoint covers what is left
         }
         append(configurationEntry(
                 new LogPosition(term, last.index() + 1),
@@ -186,18 +188,19 @@ public final class LogSalvage {
 
     /** Must follow a cut, which leaves the open file without padding. */
     private void append(LogEntryProto entry) throws IOException {
-        Optional<Path> open = RaftLogFiles.segments(directory).stream()
+        Optional<Path> open = RaftLogFiles.segments(files, directory).stream()
                 .filter(RaftLogFiles.Segment::open)
                 .map(RaftLogFiles.Segment::file)
                 .findFirst();
-        ByteBuffer before = open.isPresent() ? ByteBuffer.wrap(Files.readAllBytes(open.get())) : RaftLogFiles.magic();
+        ByteBuffer before = open.isPresent() ? ByteBuffer.wrap(files.readAll(open.get())) : RaftLogFiles.magic();
         ByteBuffer added = RaftLogFiles.encode(List.of(entry));
-        Directories.replace(
+        WholeFiles.replace(
+                files,
                 open.orElse(directory.resolve("log_inprogress_" + entry.getIndex())),
                 ByteBuffer.allocate(before.remaining() + added.remaining())
                         .put(before)
                         .put(added)
-                        .array());
+                        .flip());
     }
 
     private @Nullable Place lastPlace(RaftLogFiles.Segment file, long lastIndex) {
@@ -215,7 +218,7 @@ public final class LogSalvage {
      * hide those that will be made before the log is so long again. Empty where the file may stay as it is.
      */
     private Optional<LogEntryProto> movedConfiguration(LogPosition last) throws IOException, DamagedReplicaException {
-        LogEntryProto committed = new ConfigurationFile(directory)
+        LogEntryProto committed = new ConfigurationFile(files, directory)
                 .read()
                 .filter(c -> c.getIndex() > last.index())
                 .orElse(null);

@@ -1,9 +1,11 @@
 package io.gq.raft.disk;
 
 import io.gq.core.GroupId;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.LogPosition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -21,6 +23,7 @@ public final class MemberConfiguration {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberConfiguration.class);
 
+    private final StorageFiles files;
     private final GroupId group;
     private final Supplier<Path> directory;
     private final Consumer<IOException> failed;
@@ -35,7 +38,9 @@ public final class MemberConfiguration {
      * @param directory the group's {@code current} directory
      * @param failed told, in the middle of a call, that a configuration could not be stored: fences the group
      */
-    public MemberConfiguration(GroupId group, Supplier<Path> directory, Consumer<IOException> failed) {
+    public MemberConfiguration(
+            StorageFiles files, GroupId group, Supplier<Path> directory, Consumer<IOException> failed) {
+        this.files = files;
         this.group = group;
         this.directory = directory;
         this.failed = failed;
@@ -58,9 +63,14 @@ public final class MemberConfiguration {
     /** Does nothing if another configuration was stored meanwhile. */
     public synchronized void storeDeferred() throws IOException {
         if (deferred != null) {
-            new ConfigurationFile(directory.get()).written(deferred);
+            new ConfigurationFile(files, directory.get()).written(deferred);
             deferred = null;
         }
+    }
+
+    /** As {@link ConfigurationFile#read}. */
+    public Optional<LogEntryProto> read() throws IOException {
+        return new ConfigurationFile(files, directory.get()).read();
     }
 
     /** Each new leader names the members again: what is stored already need not be written. */
@@ -77,7 +87,7 @@ public final class MemberConfiguration {
             return true;
         }
         kept = null;
-        ConfigurationFile file = new ConfigurationFile(directory.get());
+        ConfigurationFile file = new ConfigurationFile(files, directory.get());
         try {
             file.written(configuration);
             deferred = null;
@@ -108,7 +118,7 @@ public final class MemberConfiguration {
         kept = null;
         try {
             storeDeferred();
-            new ConfigurationFile(directory.get()).beforeInstall(configuration);
+            new ConfigurationFile(files, directory.get()).beforeInstall(configuration);
         } catch (IOException e) {
             failed.accept(e);
             throw e;
@@ -119,7 +129,7 @@ public final class MemberConfiguration {
     public synchronized void afterInstall(LogPosition position) {
         kept = null;
         try {
-            new ConfigurationFile(directory.get()).installed(position);
+            new ConfigurationFile(files, directory.get()).installed(position);
         } catch (IOException e) {
             failed.accept(e);
         }

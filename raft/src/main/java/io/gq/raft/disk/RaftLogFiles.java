@@ -1,15 +1,14 @@
 package io.gq.raft.disk;
 
+import io.gq.core.io.StorageFile;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.Entry;
 import io.gq.core.replication.LogTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -68,6 +67,7 @@ public final class RaftLogFiles {
         void entry(Segment segment, int position, int end, LogEntryProto entry);
     }
 
+    private final StorageFiles files;
     private final Path directory;
     private final int entryBytesMax;
     private final long acknowledgedEnd;
@@ -78,7 +78,9 @@ public final class RaftLogFiles {
     private long nextIndex;
     private long lastTerm;
 
-    private RaftLogFiles(Path directory, int entryBytesMax, long acknowledgedEnd, Visitor visitor, Mode mode) {
+    private RaftLogFiles(
+            StorageFiles files, Path directory, int entryBytesMax, long acknowledgedEnd, Visitor visitor, Mode mode) {
+        this.files = files;
         this.directory = directory;
         this.entryBytesMax = entryBytesMax;
         this.acknowledgedEnd = acknowledgedEnd;
@@ -138,9 +140,10 @@ public final class RaftLogFiles {
      * @return the log's content
      * @throws DamagedReplicaException where something is missing or does not fit its checksum
      */
-    public static LogTail read(Path directory, int entryBytesMax, long acknowledgedEnd, Visitor visitor)
+    public static LogTail read(
+            StorageFiles files, Path directory, int entryBytesMax, long acknowledgedEnd, Visitor visitor)
             throws IOException, DamagedReplicaException {
-        return new RaftLogFiles(directory, entryBytesMax, acknowledgedEnd, visitor, Mode.OPEN).read();
+        return new RaftLogFiles(files, directory, entryBytesMax, acknowledgedEnd, visitor, Mode.OPEN).read();
     }
 
     /**
@@ -148,9 +151,9 @@ public final class RaftLogFiles {
      *
      * @throws DamagedReplicaException as {@link #read}
      */
-    public static LogTail verify(Path directory, int entryBytesMax, long acknowledgedEnd)
+    public static LogTail verify(StorageFiles files, Path directory, int entryBytesMax, long acknowledgedEnd)
             throws IOException, DamagedReplicaException {
-        return new RaftLogFiles(directory, entryBytesMax, acknowledgedEnd, Visitor.NONE, Mode.VERIFY).read();
+        return new RaftLogFiles(files, directory, entryBytesMax, acknowledgedEnd, Visitor.NONE, Mode.VERIFY).read();
     }
 
     /**
@@ -159,38 +162,38 @@ public final class RaftLogFiles {
      * @return what is whole
      * @throws DamagedReplicaException where term, vote or configuration are not whole
      */
-    public static LogTail readWhole(Path directory, int entryBytesMax, Visitor visitor)
+    public static LogTail readWhole(StorageFiles files, Path directory, int entryBytesMax, Visitor visitor)
             throws IOException, DamagedReplicaException {
-        return new RaftLogFiles(directory, entryBytesMax, SyncedEnds.UNKNOWN_END, visitor, Mode.SALVAGE).read();
+        return new RaftLogFiles(files, directory, entryBytesMax, SyncedEnds.UNKNOWN_END, visitor, Mode.SALVAGE).read();
     }
 
     /** Returns the entries of one sealed file. */
-    public static List<LogEntryProto> readSealed(Path file, int entryBytesMax)
+    public static List<LogEntryProto> readSealed(StorageFiles files, Path file, int entryBytesMax)
             throws IOException, DamagedReplicaException {
         List<LogEntryProto> entries = new ArrayList<>();
         Visitor collect = (segment, position, end, entry) -> entries.add(entry);
-        new RaftLogFiles(Directories.parent(file), entryBytesMax, SyncedEnds.UNKNOWN_END, collect, Mode.VERIFY)
+        new RaftLogFiles(files, Directories.parent(file), entryBytesMax, SyncedEnds.UNKNOWN_END, collect, Mode.VERIFY)
                 .readSegment(segment(file).orElseThrow(), true);
         return entries;
     }
 
     /** Durably deletes the files that start at or after the index, oldest first. */
-    public static void deleteFrom(Path directory, long index) throws IOException {
+    public static void deleteFrom(StorageFiles files, Path directory, long index) throws IOException {
         boolean deleted = false;
-        for (Segment segment : segments(directory)) {
+        for (Segment segment : segments(files, directory)) {
             if (segment.startIndex() >= index) {
                 LOG.info("obsolete log file deleted file={}", segment.file());
-                Files.delete(segment.file());
+                files.delete(segment.file());
                 deleted = true;
             }
         }
         if (deleted) {
-            Directories.sync(directory);
+            files.syncDirectory(directory);
         }
     }
 
     private LogTail read() throws IOException, DamagedReplicaException {
-        RaftStorageMetadata unused = readVote(directory);
+        RaftStorageMetadata unused = readVote(files, directory);
         try {
             readSegments();
         } catch (DamagedReplicaException e) {
@@ -204,18 +207,19 @@ public final class RaftLogFiles {
     }
 
     /** Reads a group's term and vote. */
-    public static RaftStorageMetadata readVote(Path directory) throws IOException, DamagedReplicaException {
+    public static RaftStorageMetadata readVote(StorageFiles files, Path directory)
+            throws IOException, DamagedReplicaException {
         Path file = directory.resolve(VoteFile.NAME);
-        if (!Files.exists(file)) {
+        if (!files.exists(file)) {
             throw damaged(file, VoteFile.NAME, "missing", "term and vote");
         }
-        return VoteFile.decode(ByteBuffer.wrap(Files.readAllBytes(file)))
+        return VoteFile.decode(ByteBuffer.wrap(files.readAll(file)))
                 .orElseThrow(() -> damaged(file, VoteFile.NAME, "corrupt", "term and vote that match their checksum"));
     }
 
     /** Of one that is not whole {@link ConfigurationFile#mend} decides; of entries behind a damage nothing is known. */
     private void checkConfiguration() throws IOException, DamagedReplicaException {
-        ConfigurationFile configuration = new ConfigurationFile(directory);
+        ConfigurationFile configuration = new ConfigurationFile(files, directory);
         if (configuration.read().isPresent()) {
             return;
         }
@@ -230,7 +234,7 @@ public final class RaftLogFiles {
     }
 
     private void readSegments() throws IOException, DamagedReplicaException {
-        List<Segment> segments = segments(directory);
+        List<Segment> segments = segments(files, directory);
         for (int i = 0; i < segments.size(); i++) {
             readSegment(segments.get(i), i == segments.size() - 1);
         }
@@ -249,9 +253,9 @@ public final class RaftLogFiles {
     }
 
     /** The files of a log, in its order. */
-    static List<Segment> segments(Path directory) {
+    static List<Segment> segments(StorageFiles files, Path directory) {
         List<Segment> segments = new ArrayList<>();
-        for (Path file : Directories.list(directory)) {
+        for (Path file : Directories.list(files, directory)) {
             segment(file).ifPresent(segments::add);
         }
         segments.sort(Comparator.comparingLong(Segment::startIndex));
@@ -266,7 +270,7 @@ public final class RaftLogFiles {
         if (startIndex >= 0 && segment.startIndex() != nextIndex) {
             throw damaged(file, "startIndex", segment.startIndex(), nextIndex);
         }
-        byte[] bytes = Files.readAllBytes(file);
+        byte[] bytes = files.readAll(file);
         if (segment.open() && allZero(bytes, commonPrefix(bytes))) {
             return; // created, but nothing was written yet
         }
@@ -313,7 +317,7 @@ public final class RaftLogFiles {
     private boolean dropTorn(Segment segment, int position, boolean torn) throws IOException {
         boolean dropped = torn && segment.open() && mode != Mode.SALVAGE;
         if (dropped && mode == Mode.OPEN) {
-            cut(segment.file(), position);
+            cut(files, segment.file(), position);
         }
         return dropped;
     }
@@ -359,11 +363,11 @@ public final class RaftLogFiles {
     }
 
     /** Takes everything from the position on off the file, durably. */
-    static void cut(Path file, int position) throws IOException {
+    static void cut(StorageFiles files, Path file, int position) throws IOException {
         LOG.warn("Raft log truncated file={} position={}", file, position);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(position);
-            channel.force(true);
+        try (StorageFile open = files.open(file)) {
+            open.truncate(position);
+            open.force();
         }
     }
 

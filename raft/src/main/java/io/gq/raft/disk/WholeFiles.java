@@ -20,13 +20,23 @@ public final class WholeFiles {
 
     /** Durable when it returns. After a failure or a crash, the file has either its old or its new content. */
     public static void replace(StorageFiles files, Path path, ByteBuffer content) throws IOException {
+        rewrite(files, path, content);
+        files.syncDirectory(Directories.parent(path));
+    }
+
+    /** As {@link #replace}, but after a crash the old content may still be there until the directory is synced. */
+    public static void rewrite(StorageFiles files, Path path, ByteBuffer content) throws IOException {
         Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
-        try (StorageFile file = files.open(temporary)) {
+        write(files, temporary, content);
+        files.rename(temporary, path);
+    }
+
+    /** Writes and syncs a file in place; a crash may leave part of it. */
+    public static void write(StorageFiles files, Path path, ByteBuffer content) throws IOException {
+        try (StorageFile file = files.open(path)) {
             file.truncate(0);
             file.write(content.duplicate(), 0);
             file.force();
         }
-        files.rename(temporary, path);
-        files.syncDirectory(Directories.parent(path));
     }
 }

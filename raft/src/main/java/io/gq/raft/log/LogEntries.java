@@ -1,5 +1,6 @@
 package io.gq.raft.log;
 
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.wal.LogDirectory;
@@ -25,13 +26,15 @@ final class LogEntries {
     /** One for applying entries and one for each lagging follower of a usual group. */
     private static final int RELOADED_FILES = 3;
 
+    private final StorageFiles disk;
     private final Path directory;
     private final int entryBytesMax;
     private final Deque<LogFile> reloaded = new ArrayDeque<>();
     private volatile List<LogFile> files = List.of();
     private volatile @Nullable TermIndex last;
 
-    LogEntries(Path directory, int entryBytesMax) {
+    LogEntries(StorageFiles disk, Path directory, int entryBytesMax) {
+        this.disk = disk;
         this.directory = directory;
         this.entryBytesMax = entryBytesMax;
     }
@@ -96,7 +99,7 @@ final class LogEntries {
             return entries;
         }
         try {
-            entries = RaftLogFiles.readSealed(path(file), entryBytesMax).toArray(LogEntryProto[]::new);
+            entries = RaftLogFiles.readSealed(disk, path(file), entryBytesMax).toArray(LogEntryProto[]::new);
         } catch (DamagedReplicaException e) {
             throw new IOException(e.getMessage(), e);
         }

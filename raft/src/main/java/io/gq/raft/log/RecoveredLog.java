@@ -18,6 +18,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /** Collects what a {@link GroupLog} starts with while its files are checked, so that they are read only once. Not thread-safe. */
 public final class RecoveredLog {
+    private final StorageFiles files;
     private final Path directory;
     private final LogEntries entries;
     private final List<LogEntryProto> configurations = new ArrayList<>();
@@ -25,14 +26,15 @@ public final class RecoveredLog {
     private LogTail tail = LogTail.EMPTY;
     private RaftStorageMetadata vote = RaftStorageMetadata.getDefault();
 
-    private RecoveredLog(Path directory, int entryBytesMax) {
+    private RecoveredLog(StorageFiles files, Path directory, int entryBytesMax) {
+        this.files = files;
         this.directory = directory;
-        this.entries = new LogEntries(directory, entryBytesMax);
+        this.entries = new LogEntries(files, directory, entryBytesMax);
     }
 
     /** The log of a new group that has no files yet. */
-    public static RecoveredLog empty(Path directory, int entryBytesMax, RaftStorageMetadata vote) {
-        RecoveredLog log = new RecoveredLog(directory, entryBytesMax);
+    public static RecoveredLog empty(StorageFiles files, Path directory, int entryBytesMax, RaftStorageMetadata vote) {
+        RecoveredLog log = new RecoveredLog(files, directory, entryBytesMax);
         log.vote = vote;
         return log;
     }
@@ -41,9 +43,9 @@ public final class RecoveredLog {
     public static RecoveredLog read(
             Path directory, int entryBytesMax, long acknowledgedEnd, boolean synced, StorageFiles files)
             throws IOException, DamagedReplicaException {
-        RecoveredLog log = new RecoveredLog(directory, entryBytesMax);
+        RecoveredLog log = new RecoveredLog(files, directory, entryBytesMax);
         log.tail = DurableLog.read(directory, entryBytesMax, acknowledgedEnd, synced, files, log::add);
-        log.vote = RaftLogFiles.readVote(directory);
+        log.vote = RaftLogFiles.readVote(files, directory);
         return log;
     }
 
@@ -75,18 +77,18 @@ public final class RecoveredLog {
      * all of them if it ends before the checkpoint, and an open one without entries.
      */
     public void continueFrom(LogPosition checkpoint) throws IOException, DamagedReplicaException {
-        ConfigurationFile configuration = new ConfigurationFile(directory);
+        ConfigurationFile configuration = new ConfigurationFile(files, directory);
         configuration.mend(tail, checkpoint);
         configuration.checkIndex(configurations, checkpoint);
         configuration.restoreFromLog(configurations, checkpoint);
         tail = LogTail.EMPTY;
         TermIndex last = entries.last();
         if (last != null && last.getIndex() >= checkpoint.index()) {
-            RaftLogFiles.deleteFrom(directory, last.getIndex() + 1);
+            RaftLogFiles.deleteFrom(files, directory, last.getIndex() + 1);
         } else {
             entries.clear();
             configurations.clear();
-            RaftLogFiles.deleteFrom(directory, 0);
+            RaftLogFiles.deleteFrom(files, directory, 0);
         }
     }
 

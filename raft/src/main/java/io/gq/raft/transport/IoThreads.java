@@ -1,166 +1,61 @@
 package io.gq.raft.transport;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoEventLoop;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.socket.ServerSocketChannel;
-import java.util.ArrayList;
-import java.util.List;
+import java.io.IOException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
- * The threads of all Raft servers of a process: event loops, which move bytes and call the logs directly, and small pools for what may
- * wait, one for each thing that may wait on another. Their threads end when they have nothing to do. Thread-safe.
+ * The threads and sockets of all Raft servers of a process: event loops, which move bytes and call the logs directly, and small pools for
+ * what may wait, one for each thing that may wait on another. Thread-safe.
  */
-public final class IoThreads implements AutoCloseable {
+public interface IoThreads {
 
-    private static final int VOTE_THREADS = 8;
-    private static final int WAITING_THREADS = 16;
-    private static final int NOTICE_THREADS = 4;
-    private static final int NAME_THREADS = 2;
-    private static final int CATCH_UP_THREADS = 2;
-    private static final int LOG_WRITES_MIN = 16;
-    private static final long IDLE_S = 30;
-    private static final long CLOSE_WAIT_S = 5;
+    int VOTE_THREADS = 8;
+    int WAITING_THREADS = 16;
+    int NOTICE_THREADS = 4;
+    int CATCH_UP_THREADS = 2;
+    int LOG_WRITES_MIN = 16;
 
-    private final List<EventLoop> lanes = new ArrayList<>();
-    private final EventLoopGroup loops;
-    private final ThreadPoolExecutor votes;
-    private final ThreadPoolExecutor waiting;
-    private final ThreadPoolExecutor notices;
-    private final ThreadPoolExecutor catchUp;
-    private final ThreadPoolExecutor names;
-    private final GroupPool groups;
-    private final Executor logWrites;
-    private final NameLookup lookup;
+    /** The number of event loops, and of connections to each peer for appends. */
+    int lanes();
 
-    /**
-     * @param lanes event loops, and connections to each peer; the groups are spread over them
-     * @param prompt makes threads of a name that go before others: what is under way before what comes in
-     * @param named makes threads of a name
-     */
-    public IoThreads(int lanes, Function<String, ThreadFactory> prompt, Function<String, ThreadFactory> named) {
-        if (lanes < 1) {
-            throw new IllegalArgumentException("lanes: " + lanes + " (expected: >= 1)");
-        }
-        this.groups = new GroupPool(2 * lanes, prompt.apply("gq-raft-groups"));
-        this.loops = roundLoops(lanes, prompt.apply("gq-raft-io"), prompt.apply("gq-raft-standby"), groups);
-        loops.forEach(loop -> this.lanes.add((EventLoop) loop));
-        this.votes = pool(VOTE_THREADS, prompt.apply("gq-raft-votes"));
-        this.waiting = pool(WAITING_THREADS, prompt.apply("gq-raft-waiting"));
-        this.notices = pool(NOTICE_THREADS, named.apply("gq-raft-notices"));
-        this.names = pool(NAME_THREADS, named.apply("gq-raft-names"));
-        this.lookup = new NameLookup(names);
-        this.catchUp = pool(CATCH_UP_THREADS, named.apply("gq-raft-catch-up"));
-        this.logWrites = new LimitedExecutor(groups, Math.max(LOG_WRITES_MIN, 8 * lanes));
-    }
+    EventLoop loop(int lane);
 
-    private static EventLoopGroup roundLoops(int count, ThreadFactory threads, ThreadFactory standby, Executor pool) {
-        return new MultiThreadIoEventLoopGroup(count, threads, Sockets.handlers()) {
-            @Override
-            protected IoEventLoop newChild(Executor thread, IoHandlerFactory handlers, Object... unused) {
-                return new RoundLoop(this, thread, handlers, pool, standby);
-            }
-        };
-    }
+    /** Returns a new bootstrap with the kind of socket that works with the loops. The caller chooses the loop. */
+    Bootstrap connector();
 
-    private static ThreadPoolExecutor pool(int threads, ThreadFactory factory) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
-    }
+    /** Returns a new bootstrap that spreads the accepted connections over the loops. */
+    ServerBootstrap listener();
 
-    int lanes() {
-        return lanes.size();
-    }
-
-    /** Client listeners share them, so that a request is answered by the thread that read it. */
-    public EventLoopGroup loops() {
-        return loops;
-    }
-
-    /** The kind of listener that works with the {@link #loops}. */
-    public Class<? extends ServerSocketChannel> serverChannelType() {
-        return Sockets.server();
-    }
-
-    EventLoop loop(int lane) {
-        return lanes.get(lane);
-    }
+    /** @throws IOException if a listener could not bind to the address */
+    void checkFree(String host, int port) throws IOException;
 
     /**
      * Runs a short step in the calling loop's current round, or in the {@link #groups} pool if the caller is no loop. A step that blocks
      * delays everything on that loop for up to 50 ms.
      */
-    public void inRound(Runnable step) {
-        RoundLoop loop = RoundLoop.current();
-        if (loop == null) {
-            groups.execute(step);
-        } else {
-            loop.step(step);
-        }
-    }
+    void inRound(Runnable step);
 
     /** As {@link #inRound}, after the round's other steps have run and their output is flushed. */
-    public void afterRound(Runnable step) {
-        RoundLoop loop = RoundLoop.current();
-        if (loop == null) {
-            groups.execute(step);
-        } else {
-            loop.stepLast(step);
-        }
-    }
+    void afterRound(Runnable step);
 
     /** Runs what syncs votes and terms. */
-    ExecutorService votes() {
-        return votes;
-    }
+    Executor votes();
 
     /** Runs appends that change a replica's term or role. */
-    ExecutorService waiting() {
-        return waiting;
-    }
+    Executor waiting();
 
     /** Runs notices to install a snapshot, each of which waits a little for its copy. */
-    ExecutorService notices() {
-        return notices;
-    }
-
-    NameLookup lookup() {
-        return lookup;
-    }
+    Executor notices();
 
     /** Reads entries for followers that are far behind. */
-    public ExecutorService catchUp() {
-        return catchUp;
-    }
+    Executor catchUp();
 
     /** Runs the steps that may wait, and those that no loop has caused; grows with need. */
-    public Executor groups() {
-        return groups;
-    }
+    Executor groups();
 
     /** Runs the writes of Raft logs on the same threads. It is limited, because a slow disk would otherwise take a thread for each group. */
-    public Executor logWrites() {
-        return logWrites;
-    }
-
-    /** Ends the threads; the servers were closed before. */
-    @Override
-    public void close() {
-        loops.shutdownGracefully(0, CLOSE_WAIT_S, TimeUnit.SECONDS)
-                .awaitUninterruptibly(CLOSE_WAIT_S, TimeUnit.SECONDS);
-        List.of(votes, waiting, notices, catchUp, names).forEach(ThreadPoolExecutor::shutdown);
-        groups.shutdown();
-        lookup.close();
-    }
+    Executor logWrites();
 }

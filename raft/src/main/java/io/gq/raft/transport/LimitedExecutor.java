@@ -5,12 +5,12 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /** Passes at most a fixed number of tasks to another executor at a time, in order of submission. Thread-safe. */
-final class LimitedExecutor implements Executor {
+public final class LimitedExecutor implements Executor {
     private final Executor pool;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int free;
 
-    LimitedExecutor(Executor pool, int tasksMax) {
+    public LimitedExecutor(Executor pool, int tasksMax) {
         this.pool = pool;
         this.free = tasksMax;
     }

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -252,7 +251,7 @@ final class PeerConnection extends FrameReader {
         }
     }
 
-    private void block(ExecutorService pool, long call, RaftRpcRequestProto request, Blocking blocking) {
+    private void block(Executor pool, long call, RaftRpcRequestProto request, Blocking blocking) {
         if (!isForUs(call, request)) {
             return;
         }

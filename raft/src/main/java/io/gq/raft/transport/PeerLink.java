@@ -10,7 +10,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.resolver.AddressResolverGroup;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import java.io.IOException;
@@ -92,7 +91,7 @@ public final class PeerLink {
     private final EventLoop loop;
     private final Supplier<Optional<InetSocketAddress>> address;
     private final PeerTls tls;
-    private final AddressResolverGroup<InetSocketAddress> lookup;
+    private final Supplier<Bootstrap> connector;
     private final long silenceMaxMs;
 
     private State state = State.DOWN;
@@ -124,13 +123,13 @@ public final class PeerLink {
             EventLoop loop,
             Supplier<Optional<InetSocketAddress>> address,
             PeerTls tls,
-            AddressResolverGroup<InetSocketAddress> lookup,
+            Supplier<Bootstrap> connector,
             Duration silenceMax) {
         this.name = name;
         this.loop = loop;
         this.address = address;
         this.tls = tls;
-        this.lookup = lookup;
+        this.connector = connector;
         this.silenceMaxMs = silenceMax.toMillis();
         this.suspended = new SuspendedGroups(
                 loop, this::ping, group -> writeNotice(Frame.RESUME, Suspension.encodeGroup(group)));
@@ -359,10 +358,9 @@ public final class PeerLink {
         }
         state = State.CONNECTING;
         target = to.get();
-        Bootstrap bootstrap = new Bootstrap()
+        Bootstrap bootstrap = connector
+                .get()
                 .group(loop)
-                .channel(Sockets.client())
-                .resolver(lookup)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)

@@ -130,9 +130,8 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
 
     @Override
     public void start() throws IOException {
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(setup.threads().loops())
-                .channel(Sockets.server())
+        ServerBootstrap bootstrap = setup.threads()
+                .listener()
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true) // of a host that is gone we would not hear
@@ -205,7 +204,7 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
                         setup.threads().loop(Math.max(0, number)),
                         () -> setup.addresses().find(node),
                         setup.tls(),
-                        setup.threads().lookup(),
+                        setup.threads()::connector,
                         setup.silenceMax()));
         if (closed) {
             link.close();

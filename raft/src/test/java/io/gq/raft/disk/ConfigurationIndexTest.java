@@ -1,5 +1,6 @@
 package io.gq.raft.disk;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,7 +47,7 @@ final class ConfigurationIndexTest {
                 RaftLogFiles.encode(List.of(configuration(0), configuration(1), configuration(2)))
                         .array(),
                 StandardOpenOption.APPEND);
-        new ConfigurationFile(directory).written(configuration(1));
+        new ConfigurationFile(DISK, directory).written(configuration(1));
     }
 
     private void openWithStoredIndex(long index) throws IOException, DamagedReplicaException {
@@ -65,6 +66,6 @@ final class ConfigurationIndexTest {
     void shouldAcceptAConfigurationThatWasWrittenJustBeforeACrash() throws Exception {
         openWithStoredIndex(2);
 
-        assertThat(new ConfigurationFile(directory).read()).contains(configuration(2));
+        assertThat(new ConfigurationFile(DISK, directory).read()).contains(configuration(2));
     }
 }

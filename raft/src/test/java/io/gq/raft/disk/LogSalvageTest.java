@@ -1,5 +1,6 @@
 package io.gq.raft.disk;
 
+import static io.gq.raft.TestCluster.DISK;
 import static io.gq.raft.disk.RaftLogFilesTest.entries;
 import static io.gq.raft.disk.RaftLogFilesTest.frame;
 import static io.gq.raft.disk.RaftLogFilesTest.zeros;
@@ -45,7 +46,7 @@ final class LogSalvageTest {
         write("log_inprogress_2", zeros(Arrays.copyOf(torn, 600), 8192));
         Map<String, byte[]> before = content();
 
-        LogSalvage salvage = LogSalvage.of(directory, ENTRY_BYTES_MAX);
+        LogSalvage salvage = LogSalvage.of(DISK, directory, ENTRY_BYTES_MAX);
 
         assertThat(salvage.tail().endIndex()).isEqualTo(3);
         assertThat(salvage.lastBefore(3)).contains(new LogPosition(1, 2));
@@ -71,7 +72,8 @@ final class LogSalvageTest {
         write("log_3-5", holed);
         write("log_inprogress_6", entries(1, 6, "g"));
         assertThatThrownBy(this::read).isInstanceOf(DamagedReplicaException.class);
-        assertThat(LogSalvage.of(directory, ENTRY_BYTES_MAX).tail().endIndex()).isEqualTo(5);
+        assertThat(LogSalvage.of(DISK, directory, ENTRY_BYTES_MAX).tail().endIndex())
+                .isEqualTo(5);
 
         cut(new LogPosition(1, 4));
 
@@ -114,9 +116,9 @@ final class LogSalvageTest {
 
         cut(new LogPosition(2, 1));
 
-        assertThat(LogSalvage.of(directory, ENTRY_BYTES_MAX).voters(new LogPosition(2, 1)))
+        assertThat(LogSalvage.of(DISK, directory, ENTRY_BYTES_MAX).voters(new LogPosition(2, 1)))
                 .containsExactly(LoneReplica.SECOND);
-        LogEntryProto kept = new ConfigurationFile(directory).read().orElseThrow();
+        LogEntryProto kept = new ConfigurationFile(DISK, directory).read().orElseThrow();
         assertThat(kept.getIndex()).isEqualTo(1);
         assertThat(kept.getTerm()).isEqualTo(2);
         assertThat(kept.getConfigurationEntry()).isEqualTo(committed);
@@ -129,7 +131,7 @@ final class LogSalvageTest {
 
         cut(new LogPosition(2, 1));
 
-        assertThat(new ConfigurationFile(directory).read().orElseThrow().getIndex())
+        assertThat(new ConfigurationFile(DISK, directory).read().orElseThrow().getIndex())
                 .isEqualTo(1);
     }
 
@@ -158,7 +160,8 @@ final class LogSalvageTest {
     void shouldBeDamagedWhenTheVoteIsGone() throws Exception {
         Files.delete(directory.resolve("raft-meta"));
 
-        assertThatThrownBy(() -> LogSalvage.of(directory, ENTRY_BYTES_MAX)).isInstanceOf(DamagedReplicaException.class);
+        assertThatThrownBy(() -> LogSalvage.of(DISK, directory, ENTRY_BYTES_MAX))
+                .isInstanceOf(DamagedReplicaException.class);
     }
 
     @Test
@@ -176,7 +179,7 @@ final class LogSalvageTest {
                             .build());
         }
         write("log_inprogress_0", bytes.toByteArray());
-        LogSalvage salvage = LogSalvage.of(directory, ENTRY_BYTES_MAX);
+        LogSalvage salvage = LogSalvage.of(DISK, directory, ENTRY_BYTES_MAX);
 
         assertThat(salvage.voters(new LogPosition(2, 2))).containsExactly(LoneReplica.THIRD);
         assertThat(salvage.voters(new LogPosition(2, 1))).containsExactly(LoneReplica.SECOND);
@@ -184,11 +187,11 @@ final class LogSalvageTest {
     }
 
     private void cut(LogPosition last) throws IOException, DamagedReplicaException {
-        LogSalvage.of(directory, ENTRY_BYTES_MAX).cut(last);
+        LogSalvage.of(DISK, directory, ENTRY_BYTES_MAX).cut(last);
     }
 
     private LogTail read() throws IOException, DamagedReplicaException {
-        return RaftLogFiles.read(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, RaftLogFiles.Visitor.NONE);
+        return RaftLogFiles.read(DISK, directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, RaftLogFiles.Visitor.NONE);
     }
 
     private static RaftConfigurationProto peers(String id) {
@@ -215,7 +218,7 @@ final class LogSalvageTest {
 
     private Map<String, byte[]> content() throws IOException {
         Map<String, byte[]> content = new TreeMap<>();
-        for (Path file : Directories.list(directory)) {
+        for (Path file : Directories.list(DISK, directory)) {
             content.put(file.getFileName().toString(), Files.readAllBytes(file));
         }
         return content;

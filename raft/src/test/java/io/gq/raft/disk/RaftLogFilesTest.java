@@ -1,5 +1,6 @@
 package io.gq.raft.disk;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -115,14 +116,14 @@ final class RaftLogFilesTest {
         byte[] torn = zeros(Arrays.copyOf(entries(1, 0, "a", "b", "x".repeat(6000)), 3000), 64 << 10);
         write("log_inprogress_0", torn);
 
-        assertThat(RaftLogFiles.verify(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END)
+        assertThat(RaftLogFiles.verify(DISK, directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END)
                         .endIndex())
                 .isEqualTo(2);
 
         assertThat(directory.resolve("log_inprogress_0")).hasBinaryContent(torn);
         torn[10] ^= 1;
         write("log_inprogress_0", torn);
-        assertThatThrownBy(() -> RaftLogFiles.verify(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END))
+        assertThatThrownBy(() -> RaftLogFiles.verify(DISK, directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END))
                 .isInstanceOf(DamagedReplicaException.class);
     }
 
@@ -140,7 +141,8 @@ final class RaftLogFilesTest {
 
             assertThatThrownBy(this::read).isInstanceOf(DamagedReplicaException.class);
             assertThatThrownBy(() -> read(5)).isInstanceOf(DamagedReplicaException.class);
-            long endIndex = RaftLogFiles.verify(directory, ENTRY_BYTES_MAX, 2).endIndex();
+            long endIndex =
+                    RaftLogFiles.verify(DISK, directory, ENTRY_BYTES_MAX, 2).endIndex();
             assertThat(directory.resolve("log_inprogress_0")).hasBinaryContent(torn);
             assertThat(read(2).endIndex()).isEqualTo(endIndex).isBetween(2L, 4L);
             assertThat(read().endIndex()).as("after the cut").isEqualTo(endIndex);
@@ -253,7 +255,7 @@ final class RaftLogFilesTest {
         Path file = directory.resolve("raft-meta.conf");
         LogEntryProto first = LogEntryProto.parseFrom(Files.readAllBytes(file));
         LogEntryProto next = first.toBuilder().setIndex(5).build();
-        ConfigurationFile kept = new ConfigurationFile(directory);
+        ConfigurationFile kept = new ConfigurationFile(DISK, directory);
         kept.written(first);
         kept.written(first);
         Path temporary = Files.createSymbolicLink(directory.resolve("raft-meta.conf.whole.tmp"), Path.of("/dev/full"));
@@ -263,7 +265,7 @@ final class RaftLogFilesTest {
         tear(file);
         assertThatThrownBy(() -> kept.written(next)).isInstanceOf(IOException.class);
 
-        LogTail tail = RaftLogFiles.verify(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END);
+        LogTail tail = RaftLogFiles.verify(DISK, directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END);
         assertThat(read()).isEqualTo(tail);
         assertThat(kept.read()).as("looking changes nothing").isEmpty();
         kept.mend(tail, new LogPosition(1, 4));
@@ -281,7 +283,7 @@ final class RaftLogFilesTest {
     void shouldNotComeBackWithTheConfigurationOfBeforeASnapshot() throws Exception {
         write("log_inprogress_0", entries(1, 0, "a", "b"));
         Path file = directory.resolve("raft-meta.conf");
-        ConfigurationFile kept = new ConfigurationFile(directory);
+        ConfigurationFile kept = new ConfigurationFile(DISK, directory);
         LogEntryProto before = LogEntryProto.parseFrom(Files.readAllBytes(file));
         kept.written(before);
         LogPosition beyondTheLog = new LogPosition(1, 7);
@@ -317,7 +319,7 @@ final class RaftLogFilesTest {
     @Test
     void shouldNotBelieveADamagedConfigurationOfASnapshot() throws Exception {
         write("log_inprogress_0", entries(1, 0, "a", "b"));
-        ConfigurationFile kept = new ConfigurationFile(directory);
+        ConfigurationFile kept = new ConfigurationFile(DISK, directory);
         kept.beforeInstall(configuration(5));
         Path ofSnapshot = directory.resolve(ConfigurationFile.OF_SNAPSHOT);
         long bits = 8 * Files.size(ofSnapshot);
@@ -337,7 +339,7 @@ final class RaftLogFilesTest {
     void shouldStayWithTheConfigurationBeforeWhereTheNextOneOfNoLogCannotBeWritten() throws Exception {
         write("log_inprogress_5", entries(1, 5, "a"));
         Path file = directory.resolve("raft-meta.conf");
-        ConfigurationFile kept = new ConfigurationFile(directory);
+        ConfigurationFile kept = new ConfigurationFile(DISK, directory);
         LogEntryProto before = LogEntryProto.parseFrom(Files.readAllBytes(file));
         kept.written(before);
         Files.createSymbolicLink(directory.resolve("raft-meta.conf.whole.tmp"), Path.of("/dev/full"));
@@ -358,11 +360,11 @@ final class RaftLogFilesTest {
         Path file = directory.resolve("raft-meta.conf");
         Files.write(file, new byte[] {1, 2, 3});
         LogTail tail = read();
-        new ConfigurationFile(directory).mend(tail, new LogPosition(1, 0));
+        new ConfigurationFile(DISK, directory).mend(tail, new LogPosition(1, 0));
         assertThat(file).doesNotExist();
 
         Files.write(file, new byte[] {1, 2, 3});
-        assertThatThrownBy(() -> RaftLogFiles.readWhole(directory, ENTRY_BYTES_MAX, (s, p, e, entry) -> {}))
+        assertThatThrownBy(() -> RaftLogFiles.readWhole(DISK, directory, ENTRY_BYTES_MAX, (s, p, e, entry) -> {}))
                 .as("of a log that is not whole nobody knows")
                 .isInstanceOf(DamagedReplicaException.class);
     }
@@ -372,7 +374,7 @@ final class RaftLogFilesTest {
         write("log_inprogress_0", entries(1, 0, "a", "b"));
         LogEntryProto entry = configuration(1);
         Path file = Files.write(directory.resolve("raft-meta.conf"), entry.toByteArray());
-        ConfigurationFile kept = new ConfigurationFile(directory);
+        ConfigurationFile kept = new ConfigurationFile(DISK, directory);
         kept.written(entry);
         assertThat(Files.isSameFile(file, directory.resolve("raft-meta.conf.whole")))
                 .as("both names are damaged together")
@@ -401,7 +403,7 @@ final class RaftLogFilesTest {
     void shouldBelieveAConfigurationWhoseChecksumIsDamagedOrOlder() throws Exception {
         LogEntryProto entry = configuration(1);
         Path file = Files.write(directory.resolve("raft-meta.conf"), entry.toByteArray());
-        ConfigurationFile kept = new ConfigurationFile(directory);
+        ConfigurationFile kept = new ConfigurationFile(DISK, directory);
         kept.written(entry);
         Path sum = directory.resolve("raft-meta.conf.sum");
         for (int bit = 0; bit < 8 * Files.size(sum); bit++) {
@@ -484,7 +486,7 @@ final class RaftLogFilesTest {
     }
 
     private LogTail read(long acknowledgedEnd) throws IOException, DamagedReplicaException {
-        return RaftLogFiles.read(directory, ENTRY_BYTES_MAX, acknowledgedEnd, RaftLogFiles.Visitor.NONE);
+        return RaftLogFiles.read(DISK, directory, ENTRY_BYTES_MAX, acknowledgedEnd, RaftLogFiles.Visitor.NONE);
     }
 
     private void write(String name, byte[] bytes) throws IOException {

@@ -1,5 +1,6 @@
 package io.gq.raft.log;
 
+import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -205,7 +206,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
         reopen();
 
         assertContent();
-        assertThat(Directories.list(directory))
+        assertThat(Directories.list(DISK, directory))
                 .noneMatch(file -> RaftLogFiles.segment(file).isPresent());
     }
 

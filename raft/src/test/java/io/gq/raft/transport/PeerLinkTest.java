@@ -29,8 +29,8 @@ final class PeerLinkTest {
     private static final Duration NEVER = Duration.ofMinutes(5);
     private static final MessageLite EMPTY = AppendEntriesRequestProto.getDefaultInstance();
 
-    private final IoThreads threads =
-            new IoThreads(1, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
+    private final SystemIoThreads threads =
+            new SystemIoThreads(1, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
     private final AtomicReference<InetSocketAddress> address = new AtomicReference<>();
     private final AtomicInteger rooms = new AtomicInteger();
 
@@ -45,7 +45,7 @@ final class PeerLinkTest {
                 threads.loop(0),
                 () -> Optional.ofNullable(address.get()),
                 PeerTls.NONE,
-                threads.lookup(),
+                threads::connector,
                 silenceMax);
     }
 

@@ -25,8 +25,8 @@ final class RoundLoopTest {
     private static final String POOL = "gq-raft-groups";
     private static final String STANDBY = "gq-raft-standby";
 
-    private final IoThreads threads =
-            new IoThreads(1, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
+    private final SystemIoThreads threads =
+            new SystemIoThreads(1, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
     private final EventLoop loop = threads.loop(0);
     private final Semaphore blocker = new Semaphore(0);
 

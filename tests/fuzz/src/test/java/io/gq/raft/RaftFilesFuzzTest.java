@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
+import io.gq.core.io.NioStorageFiles;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogTail;
 import io.gq.fuzz.Bounded;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What Ratis keeps of a group on disk, and what we remember of it. */
 public final class RaftFilesFuzzTest {
 
+    private static final StorageFiles DISK = new NioStorageFiles();
     private static final int ENTRY_BYTES_MAX = 1 << 16;
     private static final GroupId GROUP = new GroupId(new UUID(1, 1));
     private static final String META = "term=3\nvotedFor=1-0000000000000001\n";
@@ -154,12 +157,12 @@ public final class RaftFilesFuzzTest {
     private void check(byte[] data) throws Exception {
         Bounded.check((4 << 20) + 256L * data.length, () -> {
             try {
-                LogTail whole = RaftLogFiles.readWhole(directory, ENTRY_BYTES_MAX, (s, p, e, entry) -> {});
+                LogTail whole = RaftLogFiles.readWhole(DISK, directory, ENTRY_BYTES_MAX, (s, p, e, entry) -> {});
                 LogTail tail = RaftLogFiles.read(
-                        directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, RaftLogFiles.Visitor.NONE);
+                        DISK, directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, RaftLogFiles.Visitor.NONE);
                 assertThat(tail).isEqualTo(whole);
                 assertThat(RaftLogFiles.read(
-                                directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, RaftLogFiles.Visitor.NONE))
+                                DISK, directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, RaftLogFiles.Visitor.NONE))
                         .isEqualTo(tail);
             } catch (DamagedReplicaException expected) {
                 assertThat(expected).hasMessageContaining("expected: ");
@@ -173,7 +176,7 @@ public final class RaftFilesFuzzTest {
         String body = new String(data, StandardCharsets.UTF_8);
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         String head = String.format("gq-group 1 %08x\n", Input.crc32c(bytes, 0, bytes.length));
-        GroupRegistry registry = new GroupRegistry(directory.resolve("registry"));
+        GroupRegistry registry = new GroupRegistry(DISK, directory.resolve("registry"));
         Files.writeString(directory.resolve("registry").resolve(GROUP.toString()), head + body);
         Bounded.check((4 << 20) + 256L * data.length, () -> {
             try {

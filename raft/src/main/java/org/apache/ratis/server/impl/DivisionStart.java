@@ -2,16 +2,12 @@ package org.apache.ratis.server.impl;
 
 import io.gq.raft.internals.RatisInternals;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.storage.GroupStorage;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
-import org.apache.ratis.server.storage.RaftStorageImpl;
-import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.util.MemoizedCheckedSupplier;
-import org.apache.ratis.util.SizeInBytes;
 
 /**
  * Starts a group on the calling thread. Ratis would start all groups on one thread, search the directories of all groups for each, sync a
@@ -21,12 +17,12 @@ public final class DivisionStart {
     private DivisionStart() {}
 
     /** The group must not be in the server. If this throws, it is not. */
-    public static void start(RaftServer server, RaftGroup group, Path directory) throws IOException {
+    public static void start(RaftServer server, RaftGroup group, GroupStorage storage) throws IOException {
         try {
             RaftServerProxy.ImplMap divisions = (RaftServerProxy.ImplMap) RatisInternals.value(server, "impls");
             boolean started = false;
             try {
-                started = start(divisions.addNew(group, StartupOption.RECOVER).join(), directory);
+                started = start(divisions.addNew(group, StartupOption.RECOVER).join(), storage);
             } finally {
                 if (!started) {
                     CompletableFuture<?> unused = divisions.remove(group.getGroupId());
@@ -44,10 +40,8 @@ public final class DivisionStart {
         }
     }
 
-    private static boolean start(RaftServerImpl division, Path directory)
+    private static boolean start(RaftServerImpl division, GroupStorage storage)
             throws IOException, ReflectiveOperationException {
-        RaftStorageImpl storage = StorageImplUtils.newRaftStorage(
-                directory.toFile(), SizeInBytes.ZERO, StartupOption.RECOVER, CorruptionPolicy.EXCEPTION);
         RatisInternals.set(division.getState(), "raftStorage", MemoizedCheckedSupplier.valueOf(() -> storage));
         RatisInternals.set(division, "jmxAdapter", new RaftServerJmxAdapter(division) {
             @Override

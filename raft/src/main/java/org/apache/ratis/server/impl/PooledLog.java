@@ -13,13 +13,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.server.storage.GroupStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.JavaUtils;
@@ -51,10 +50,7 @@ public final class PooledLog {
                 events,
                 new LogWriter.Threads(threads::inRound, threads.logWrites(), scheduler));
         try {
-            @SuppressWarnings("unchecked")
-            AtomicReference<RaftStorageMetadataFile> vote = (AtomicReference<RaftStorageMetadataFile>)
-                    RatisInternals.value(RatisInternals.value(server.getRaftStorage(), "metaFile"), "ref");
-            vote.set(setup.files());
+            ((GroupStorage) server.getRaftStorage()).storeVotesIn(setup.files());
             GroupLog log = new GroupLog(events, setup.recovered(), setup.files(), writer, setup.fileBytesMax());
             RatisInternals.set(server.getState(), "log", JavaUtils.memoize(() -> open(log, server.getState())));
             return writer;
