@@ -22,6 +22,7 @@ chaos='. tools/lib.sh && claim_offset && scripts/chaos.sh --port-offset "$OFFSET
 omitted_faults='^- [^ ]+, not run: |running it again'
 skipped_tests='Skipped: [1-9].* -- in '
 
+check build 'mvn -B -q -DskipTests package' role=build
 check tools .ci/install-tools.sh ci=full
 check verify 'mvn -B verify -Dmaven.test.failure.ignore' ci=full limit=1500 fails="$failed_tests" shows="$skipped_tests"
 check slow "mvn -B verify -Pslow $again" ci=full limit=1500 fails="$failed_tests" shows="$skipped_tests"
@@ -34,7 +35,6 @@ check prepare 'tests/kubernetes/check.sh --prepare && tests/upgrade/check.sh --p
 # The mark tells chaos.sh that it need not build again.
 check brokers "mvn -B -T1 verify -Pbrokers $again && touch tests/chaos/target/built" ci=full fails="$failed_tests" shows="$skipped_tests"
 
-check build 'mvn -B -q -DskipTests package' role=build
 check tour tests/manual/check-tour.sh ci=short short=--short limit=900
 check faults "$chaos --matrix short" ci=full limit=1500 logs=target/chaos shows="$omitted_faults" fails=', not run: kill(-all)?:'
 check python integrations/python/check.sh ci=short short=--short limit=900 needs=micromamba,openssl

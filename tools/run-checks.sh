@@ -45,6 +45,7 @@ done
 case $output in text | json) ;; *) usage_error "-o: $output (expected: text or json)" ;; esac
 if $ci && [ "$form" = short ]; then usage_error "--short cannot be combined with --ci, whose list sets each check's form"; fi
 
+STOP_SECONDS=120
 names=()
 declare -A property=() result=() seconds=() reason=() stored=()
 
@@ -92,8 +93,7 @@ folder_of() { if $ci; then echo "target/ci/$1"; else echo "target/check-results/
 command_of() {
   local short=
   [ "$(form_of "$1")" = full ] || short=${property[$1.short]:-}
-  [ "$short" != none ] || short=
-  echo "${property[$1.command]}${short:+ $short}"
+  if [ "$short" = none ]; then echo "(no short form)"; else echo "${property[$1.command]}${short:+ $short}"; fi
 }
 
 # Prints the commit, or nothing if the working tree differs from it.
@@ -113,6 +113,18 @@ obstacle_of() {
   fi
 }
 
+# Whether a process group has a member that is not a zombie.
+group_runs() { grep -qsE "\) [^Z] [0-9]+ $1 " /proc/[0-9]*/stat; }
+
+# A check's shell can end before its children do, and the next check must not meet their cluster.
+await_group() {
+  local deadline=$((SECONDS + STOP_SECONDS))
+  while group_runs "$1"; do
+    [ "$SECONDS" -lt "$deadline" ] || kill -KILL -- "-$1" 2> /dev/null || true
+    sleep 0.1
+  done
+}
+
 # execute <name> <folder>: runs a check, and writes its result, seconds and reason to a file. It runs in a subshell.
 execute() {
   local name=$1 folder=$2 limit=${property[$1.limit]:-3600} begin=$SECONDS code=0 verdict=failed why='' pid niceness=0
@@ -120,12 +132,15 @@ execute() {
   # CI must reach its table within its own limit.
   if $ci && [ "$(form_of "$name")" = short ] && [ "$limit" -gt 900 ]; then limit=900; fi
   set -m # without job control, a background command ignores SIGINT, which some checks send
-  CHECK_DIR=$GQ_ROOT/$folder timeout --kill-after 120 "$limit" nice -n "$niceness" bash -c "$(command_of "$name")" < /dev/null > "$folder/output.log" 2>&1 &
+  CHECK_DIR=$GQ_ROOT/$folder timeout --kill-after "$STOP_SECONDS" "$limit" nice -n "$niceness" bash -c "$(command_of "$name")" < /dev/null > "$folder/output.log" 2>&1 &
   pid=$!
   set +m
-  trap 'kill "$pid" 2> /dev/null; wait; exit 1' TERM HUP
+  trap 'kill "$pid" 2> /dev/null; wait; await_group "$pid"; exit 1' TERM HUP
   if $ci && ! overlaps "$name"; then tail -n +1 -s 0.1 -F --pid "$pid" "$folder/output.log" >&2 2> /dev/null & fi
   wait "$pid" || code=$?
+  # At the limit, the group has had its signal, and a second one would interrupt its cleanup.
+  [ "$code" -eq 124 ] || kill -- "-$pid" 2> /dev/null || true
+  await_group "$pid"
   wait
   if [ "$code" = "${property[$name.unable]:-}" ]; then
     verdict='not run' why=$(tail -n 1 "$folder/output.log")
@@ -194,6 +209,9 @@ interrupt() {
   # shellcheck disable=SC2046  # a list of process ids
   kill $(jobs -p) 2> /dev/null || true
   wait
+  for name in "${running[@]}"; do
+    [ ! -s "$(folder_of "$name")/result" ] || load_result "$name"
+  done
   for name in "${selected[@]}"; do
     [ -n "${result[$name]:-}" ] || result[$name]='not run' seconds[$name]=0 reason[$name]='the run was interrupted'
   done
@@ -267,7 +285,7 @@ for pattern in "${patterns[@]}"; do
   for name in "${selected[@]}"; do
     if matches "$name" "$pattern"; then continue 2; fi
   done
-  usage_error "$pattern: no such check; --list prints their names"
+  usage_error "$pattern: no such check$($ci && echo " in CI"); --list prints their names"
 done
 
 if $list; then

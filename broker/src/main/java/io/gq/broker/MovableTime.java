@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -108,6 +109,8 @@ final class MovableTime implements Scheduler {
             if (end()) {
                 try {
                     task.run();
+                } catch (RejectedExecutionException e) {
+                    LOG.debug("a scheduled task ended because the broker is stopping", e);
                 } catch (RuntimeException e) {
                     LOG.error("a scheduled task failed", e);
                 }

@@ -134,6 +134,30 @@ class ChecksTest {
     }
 
     @Test
+    void shouldStartTheNextCheckOnlyWhenNoProcessOfTheLastOneIsLeft() throws Exception {
+        list("""
+                check stopped '(trap "sleep 1; touch target/cleaned; exit" TERM; sleep 60 & wait) && true' limit=1
+                check leaking '[ -e target/cleaned ] || exit 2; sleep 60 & echo $! > target/leaked; exit 1'
+                check next '! grep -qs ") [^Z] " "/proc/$(cat target/leaked)/stat"'
+                """);
+
+        assertThat(run("").output()).containsPattern("leaking +full +failed +\\d+ +exit code 1\nnext +full +passed");
+    }
+
+    @Test
+    void shouldReportAFailureThatPrecededAnInterruption() throws Exception {
+        list("check waits 'sleep 60' ci=full beside=next\ncheck broken false ci=full\n");
+
+        Run interrupted = shell(clone, """
+                tools/run-checks.sh --ci &
+                until [ -s target/ci/broken/result ]; do sleep 0.05; done
+                kill $! && wait $!
+                """);
+
+        assertThat(interrupted.output()).containsPattern("waits +full +not run.*\nbroken +full +failed");
+    }
+
+    @Test
     void shouldOverlapOnlyTheMarkedChecksWithTheNextAtTheLowestPriority() throws Exception {
         list("""
                 check waits 'until [ -e target/third ]; do sleep 0.05; done; sleep 0.3; touch target/first' ci=full beside=next limit=60

@@ -303,6 +303,7 @@ public final class ClusterFixture implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        brokers.forEach(FixtureBroker::markEndOfTest);
         try {
             Runtime.getRuntime().removeShutdownHook(lastResort);
         } catch (IllegalStateException e) {

@@ -54,8 +54,10 @@ public final class FailureLogs implements AfterEachCallback, AfterAllCallback {
             if (Files.exists(broker.outputFile())) {
                 Path copy = Files.createDirectories(folder).resolve(prefix + "node-" + broker.node() + ".log");
                 Files.copy(broker.outputFile(), copy, StandardCopyOption.REPLACE_EXISTING);
-                List<String> lines =
-                        broker.output().lines().filter(RELEVANT.asPredicate()).toList();
+                List<String> lines = broker.outputOfTest()
+                        .lines()
+                        .filter(RELEVANT.asPredicate())
+                        .toList();
                 System.out.println("--- " + copy.toAbsolutePath());
                 lines.subList(Math.max(0, lines.size() - LINES_SHOWN), lines.size())
                         .forEach(System.out::println);

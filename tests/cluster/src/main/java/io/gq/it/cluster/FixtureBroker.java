@@ -51,6 +51,7 @@ public final class FixtureBroker implements AutoCloseable {
     private final List<String> options = new ArrayList<>();
     private List<String> launcher = List.of();
     private Duration clockOffset = Duration.ZERO;
+    private volatile long testOutputBytes = Long.MAX_VALUE;
 
     private final AtomicInteger starts = new AtomicInteger();
     private @Nullable ClientTls peerTls;
@@ -334,6 +335,16 @@ public final class FixtureBroker implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** What the broker logs from now on is caused by the fixture's own cleanup. */
+    void markEndOfTest() {
+        testOutputBytes = Math.min(testOutputBytes, outputFile().toFile().length());
+    }
+
+    String outputOfTest() throws IOException {
+        byte[] all = Files.readAllBytes(outputFile());
+        return new String(all, 0, (int) Math.min(all.length, testOutputBytes), StandardCharsets.UTF_8);
     }
 
     public String outputTail(int lines) {
