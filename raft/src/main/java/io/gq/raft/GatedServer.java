@@ -26,6 +26,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
 import org.apache.ratis.server.impl.DirectAppends;
 import org.apache.ratis.server.impl.PooledDivision;
+import org.apache.ratis.server.impl.UnknownCandidates;
 import org.apache.ratis.server.impl.VotingRights;
 import org.jspecify.annotations.Nullable;
 
@@ -132,6 +133,10 @@ final class GatedServer implements InvocationHandler {
         group.get().gate().checkOpen();
         RaftServer.Division division = group.get().division();
         VotingRights.beforeVote(division);
+        RequestVoteReplyProto granted = UnknownCandidates.tryVote(division, request);
+        if (granted != null) {
+            return granted;
+        }
         RequestVoteReplyProto reply = request.getPreVote()
                 ? Candidacy.timeoutKeptBy(division, () -> server.requestVote(request))
                 : server.requestVote(request);

@@ -60,6 +60,30 @@ final class MembershipChangesTest {
         }
     }
 
+    @Test
+    void shouldElectANewMemberWithTheVoteOfAReplicaThatMissedItsAdmission() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 4)) {
+            GroupId group = cluster.create();
+            TestCluster.Host leader = cluster.lead(group, 1);
+            TestCluster.Host lagging = cluster.host(2);
+            TestCluster.Host joining = cluster.host(4);
+            LogPosition dismissal = cluster.get(leader.group(group).dismiss(joining.self.node(), TestCluster.LONG));
+            joining.raft.delete(group, joining);
+            await().until(() -> lagging.group(group).status().commitIndex() >= dismissal.index());
+            lagging.stop();
+            joining.raft.openEmpty(group, dismissal, joining);
+            cluster.get(leader.group(group).admit(joining.self, TestCluster.LONG));
+            cluster.get(leader.group(group).dismiss(cluster.host(3).self.node(), TestCluster.LONG));
+            cluster.host(3).stop();
+            leader.stop();
+
+            lagging.start();
+            lagging.open(group, List.of());
+
+            await().atMost(TestCluster.LONG).until(() -> joining.leadsReady(group));
+        }
+    }
+
     /** The state after a replica has installed a snapshot, and was reopened before the leader heard of it. */
     @Test
     void shouldAdmitAReplicaToAnIdleGroupIfItLacksNothingAndMissedTheFirstNotice() throws Exception {
