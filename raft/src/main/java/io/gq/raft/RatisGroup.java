@@ -254,7 +254,7 @@ public final class RatisGroup implements GroupReplica {
                             .build())
                     .getServerReply()
                     .getSuccess();
-        } catch (IOException | BrokerException e) {
+        } catch (IOException | BrokerException | IllegalStateException e) { // the vote failed, or the group is closing
             return false;
         }
     }

@@ -12,9 +12,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +55,10 @@ public final class SyncedEnds implements AutoCloseable {
     private final List<EndSlot> slots = new ArrayList<>(List.of(EndSlot.FREE));
 
     private final Map<Key, Integer> numbers = new HashMap<>();
+
+    /** The logs whose ends this process has followed since it opened them, whether or not it stores them. */
+    private final Set<GroupId> opened = new HashSet<>();
+
     private final BitSet free = new BitSet();
     private final ByteBuffer encoded = ByteBuffer.allocate(EndSlot.BYTES);
     private boolean corrupt;
@@ -154,7 +160,7 @@ public final class SyncedEnds implements AutoCloseable {
      */
     public synchronized long acknowledgedEnd(GroupId group) {
         long end = end(logKey(group));
-        return inUse && !corrupt && end > 0 ? end : UNKNOWN_END;
+        return !corrupt && (opened.contains(group) || (inUse && end > 0)) ? end : UNKNOWN_END;
     }
 
     /**
@@ -169,6 +175,7 @@ public final class SyncedEnds implements AutoCloseable {
             if (endIndex > end(logKey(group))) {
                 setRequired(group, endIndex);
             }
+            opened.add(group);
         }
         if (endIndex > 0) {
             syncRequired();
@@ -187,6 +194,9 @@ public final class SyncedEnds implements AutoCloseable {
         synchronized (this) {
             if (endIndex < end(logKey(group))) {
                 setRequired(group, endIndex);
+            }
+            if (endIndex == 0) {
+                opened.remove(group); // it may be deleted
             }
         }
         syncRequired();

@@ -71,7 +71,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private List<Path> unpurged = new ArrayList<>();
     private final List<WalRecord> unloggedRolls = new ArrayList<>();
 
-    /** A segment's first sync makes its name durable; until then, logged records would have no file to be replayed into. */
+    /** The magic of a segment from {@link #startSegment} is not logged, so its first entries take a sync of their own. */
     private boolean segmentIsNew;
 
     /** Set while the group has no files of its own. */
@@ -155,6 +155,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
                 segments.seal(-1);
             }
             segments.start(firstIndex);
+            files.syncDirectory(directory);
             segments.write(List.of(RaftLogFiles.magic()));
             continueAt(firstIndex, RaftLogFiles.magic().remaining(), true);
         });

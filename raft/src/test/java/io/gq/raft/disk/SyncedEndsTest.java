@@ -126,6 +126,17 @@ final class SyncedEndsTest {
     }
 
     @Test
+    void shouldKnowWhatWasAcknowledgedSinceItOpenedALogInItsFirstRun() throws Exception {
+        SyncedEnds ends = read(disk, ROOT);
+        ends.openLog(group(1), 0, -1);
+        assertThat(ends.acknowledgedEnd(group(1))).isZero();
+
+        ends.raiseLog(group(1), 7);
+
+        assertThat(ends.acknowledgedEnd(group(1))).isEqualTo(7);
+    }
+
+    @Test
     void shouldKnowWhatWasAcknowledgedOnlyIfTheEndsWereStored() throws IOException {
         level = Feature.SYNC_WITNESSES.level() - 1;
         SyncedEnds ends = read(disk, ROOT);
