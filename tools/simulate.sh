@@ -8,10 +8,12 @@ case ${1:---help} in
     cat <<'U'
 usage: simulate.sh --seed N [--trace] [--only WORKLOAD,...] [--faults FAULT,...] [--clients fast|slow]
        simulate.sh --seeds A-B [--minutes M] [--fail-fast] [--states] [...]
+       simulate.sh --raft --seeds A-B [...]
 
 Runs three to five brokers in one process, on simulated clocks, disks and networks, under faults. The same seed and options give the same
 history. The first run builds the project.
 
+  --raft       Run only Raft servers, with more faults, elections and membership changes than brokers have.
   --help-all   Describe all options, and list the workloads and faults.
 
 Exit codes: 0 every seed passed; 1 a seed failed; 2 usage error; 4 the build or the tool failed.
@@ -39,4 +41,5 @@ case " $*" in *" --minutes"*) jit=() ;; esac
 java=("${JAVA_HOME:+$JAVA_HOME/bin/}java" "@$GQ_ROOT/tests/simulation/jvm.options" ${jit[@]+"${jit[@]}"} ${GQ_JAVA_OPTS:-})
 # Otherwise the JVM's exit code would read as a failed seed.
 problem=$("${java[@]}" -version 2>&1) || { say "Java cannot start: $problem"; exit 4; }
-exec "${java[@]}" -cp "$built/classes:$built/lib/*" io.gq.simulation.SimulateCommand "$@"
+# Last, so that a coverage agent sees the classes before they are rewritten.
+exec "${java[@]}" "-javaagent:$built/simulation-agent.jar" -cp "$built/classes:$built/lib/*" io.gq.simulation.SimulateCommand "$@"

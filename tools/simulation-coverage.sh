@@ -19,24 +19,25 @@ for artifact in "org.jacoco.agent:$version:jar:runtime" "org.jacoco.cli:$version
 done
 
 status=0
-GQ_JAVA_OPTS="-javaagent:$out/org.jacoco.agent-runtime.jar=destfile=$out/jacoco.exec,includes=io.gq.* ${GQ_JAVA_OPTS:-}" \
+GQ_JAVA_OPTS="-javaagent:$out/org.jacoco.agent-runtime.jar=destfile=$out/jacoco.exec,includes=io.gq.*:org.apache.ratis.server.* ${GQ_JAVA_OPTS:-}" \
   "$GQ_ROOT/tools/simulate.sh" "$@" || status=$?
 [ "$status" -le 1 ] || exit "$status"
 
 inputs=()
-for module in broker controller coordinator partition; do
+for module in broker controller coordinator partition raft; do
   inputs+=(--classfiles "$GQ_ROOT"/tests/simulation/target/lib/gq-"$module"-*.jar --sourcefiles "$GQ_ROOT/$module/src/main/java")
 done
 java -jar "$out/org.jacoco.cli-nodeps.jar" report "$out/jacoco.exec" "${inputs[@]}" --csv "$out/classes.csv" --html "$out/html" --quiet
 
-# The simulation replaces these classes, or never starts them: the command lines, the real threads, disk and network, and Ratis' snapshots.
+# The simulation replaces these classes, or never starts them: the command lines, the real threads, disk and network.
 replaced='^io.gq.broker.verify,|,(Main|DevCommand|VerifyMain|BrokerRuns|EmbeddedBroker|LoneBroker|MovableTime|LoggingSetup|CountedRollingPolicy'
 replaced+='|PartitionJsonEncoder|YamlSettings|RuntimeThreads|TcpNetwork|FreePorts|NettyConnector|NettyServers|TlsContexts|ReloadingSslContext'
-replaced+='|LocalDisk|DirectoryDisk|DirectoryLock|StoppedDirectory|AuditFile|PeerSnapshots|RemoteSnapshot|SnapshotSender|NodeKafka)([.].*)?$'
+replaced+='|LocalDisk|DirectoryDisk|DirectoryLock|StoppedDirectory|AuditFile|NodeKafka)([.].*)?$'
 awk -F, -v replaced="$replaced" '
   function count(name) { lines[name] += $8 + $9; covered[name] += $9 }
   NR > 1 {
     split($2, parts, ".")
+    if (parts[3] == "raft" || parts[3] == "ratis") { count("raft, with replaced classes"); next }
     count("total, with replaced classes")
     if (($2 "," $3) !~ replaced) { count(parts[3]); count("total") }
   }

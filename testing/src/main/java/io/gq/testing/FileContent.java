@@ -20,6 +20,8 @@ final class FileContent {
     /** Blocks that live or die together where a page, not a sector, is what gets written back. */
     private static final int PAGE_BLOCKS = 8;
 
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(BLOCK_BYTES);
+
     private final Map<Long, byte[]> cached = new HashMap<>();
     private final Map<Long, byte[]> onDisk = new HashMap<>();
     private final NavigableSet<Long> dirty = new TreeSet<>();
@@ -199,11 +201,6 @@ final class FileContent {
     }
 
     private static boolean zeros(ByteBuffer from, int count) {
-        for (int i = from.position(); i < from.position() + count; i++) {
-            if (from.get(i) != 0) {
-                return false;
-            }
-        }
-        return true;
+        return from.slice(from.position(), count).mismatch(ZEROS.slice(0, count)) < 0;
     }
 }

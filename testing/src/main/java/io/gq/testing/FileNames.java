@@ -2,6 +2,7 @@ package io.gq.testing;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ final class FileNames {
         Set<Path> reached = new HashSet<>(Set.of(directory));
         List<Change> synced = new ArrayList<>();
         for (int i = unsynced.size() - 1; i >= 0; i--) {
-            if (unsynced.get(i).directories().stream().anyMatch(reached::contains)) {
+            if (!Collections.disjoint(reached, unsynced.get(i).directories())) {
                 reached.addAll(unsynced.get(i).directories());
                 synced.add(0, unsynced.remove(i));
             }
@@ -143,10 +144,18 @@ final class FileNames {
     private record Change(
             @Nullable Path from,
             @Nullable Path to,
-            @Nullable Node node) {
+            @Nullable Node node,
+            Set<Path> directories) {
 
-        Set<Path> directories() {
+        Change(@Nullable Path from, @Nullable Path to, @Nullable Node node) {
+            this(from, to, node, directoriesOf(from, to));
+        }
+
+        private static Set<Path> directoriesOf(@Nullable Path from, @Nullable Path to) {
             Set<Path> directories = new HashSet<>();
+            if (from != null && to == null) {
+                directories.add(from); // a later directory of the same name builds on the deletion of this one
+            }
             for (Path path : new Path[] {from, to}) {
                 if (path != null && path.getParent() != null) {
                     directories.add(path.getParent());

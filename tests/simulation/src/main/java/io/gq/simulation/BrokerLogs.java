@@ -26,6 +26,10 @@ final class BrokerLogs extends TurboFilter implements AutoCloseable {
             "(NullPointer|IllegalState|IllegalArgument|IndexOutOfBounds|NoSuchElement|ClassCast|ConcurrentModification|Arithmetic"
                     + "|UnsupportedOperation|BufferUnderflow|BufferOverflow)Exception|AssertionError|StackOverflowError|OutOfMemoryError");
 
+    /** The interfaces of Ratis allow no other exception for a group that is closing, or that cannot store its vote and is about to. */
+    private static final Pattern CLOSING = Pattern.compile(
+            "IllegalStateException: (the Raft log is closed|the group is closing|\\S+ cannot store its vote)");
+
     private static final Pattern FIELDS = Pattern.compile(" \\w+=.*");
 
     private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
@@ -45,27 +49,40 @@ final class BrokerLogs extends TurboFilter implements AutoCloseable {
             @Nullable String format,
             Object @Nullable [] arguments,
             @Nullable Throwable thrown) {
-        if (format != null
-                && level.isGreaterOrEqual(Level.INFO)
-                && logger.getName().startsWith("io.gq.")) {
+        if (format != null && isRecorded(logger, level)) {
             world.current()
                     .filter(SimulatedProcess::alive)
-                    .ifPresent(process -> record(process.name(), level, format, arguments, thrown));
+                    .ifPresent(process -> record(process.name(), logger, level, format, arguments, thrown));
         }
         return FilterReply.DENY;
     }
 
+    /** Ratis logs every setting and every vote request as information. */
+    private static boolean isRecorded(Logger logger, Level level) {
+        return level.isGreaterOrEqual(logger.getName().startsWith("io.gq.") ? Level.INFO : Level.WARN);
+    }
+
     private void record(
-            String source, Level level, String format, Object @Nullable [] arguments, @Nullable Throwable thrown) {
+            String source,
+            Logger logger,
+            Level level,
+            String format,
+            Object @Nullable [] arguments,
+            @Nullable Throwable thrown) {
         Throwable cause = thrown != null ? thrown : MessageFormatter.getThrowableCandidate(arguments);
         Supplier<String> line = () -> level + " "
                 + MessageFormatter.arrayFormat(format, arguments).getMessage() + (cause == null ? "" : ": " + cause);
-        world.trace().mix(format.hashCode());
+        // Ratis builds some of its formats from names and numbers.
+        String state = format.contains("@group-") || format.startsWith("{}")
+                ? "log: a warning of " + logger.getName()
+                : states.computeIfAbsent(
+                        format, unused -> "log: " + FIELDS.matcher(format).replaceFirst(""));
+        world.trace().mix(state.hashCode());
         world.trace().print(source, line);
-        world.trace()
-                .reached(states.computeIfAbsent(
-                        format, unused -> "log: " + FIELDS.matcher(format).replaceFirst("")));
-        if (level.isGreaterOrEqual(Level.WARN) && DEFECT.matcher(line.get()).find()) {
+        world.trace().reached(state);
+        if (level.isGreaterOrEqual(Level.WARN)
+                && DEFECT.matcher(line.get()).find()
+                && !CLOSING.matcher(line.get()).find()) {
             world.fail(new AssertionError(source + " logged a defect: " + line.get(), cause));
         }
     }

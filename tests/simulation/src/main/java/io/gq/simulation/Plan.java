@@ -1,13 +1,12 @@
 package io.gq.simulation;
 
-import io.gq.simulation.cluster.Fault;
+import io.gq.simulation.machine.Fault;
 import io.gq.simulation.workload.Workloads;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /**
  * What a seed's run consists of. Each workload and fault is drawn independently, because leaving things out reaches states that they would
@@ -53,8 +52,8 @@ record Plan(
                 seed,
                 random.nextInt(3, 6),
                 random.nextInt(6) == 0,
-                some(Workloads.all().keySet(), random),
-                some(List.of(Fault.values()), random),
+                Draw.some(Workloads.all().keySet(), random),
+                Draw.some(List.of(Fault.values()), random),
                 random.nextInt(1, 4),
                 random.nextInt(4) == 0,
                 Pace.FAST,
@@ -82,18 +81,6 @@ record Plan(
 
     Duration length() {
         return fastLength.multipliedBy(pace.slowdown);
-    }
-
-    /** At least one; one seed in ten has all. */
-    private static <T> List<T> some(Collection<T> all, RandomGenerator random) {
-        RandomGenerator own = new SplittableRandom(random.nextLong());
-        double share = own.nextInt(10) == 0 ? 1 : own.nextDouble(0.15, 0.65);
-        int certain = own.nextInt(all.size());
-        List<T> choices = List.copyOf(all);
-        return IntStream.range(0, all.size())
-                .filter(i -> own.nextDouble() < share || i == certain)
-                .mapToObj(choices::get)
-                .toList();
     }
 
     @Override

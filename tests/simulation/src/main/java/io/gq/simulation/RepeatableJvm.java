@@ -1,5 +1,6 @@
 package io.gq.simulation;
 
+import io.gq.simulation.jvm.Agent;
 import java.lang.reflect.Field;
 
 /**
@@ -15,6 +16,7 @@ final class RepeatableJvm {
 
     /** Must run first in {@code main}. */
     static void require() {
+        Agent.require();
         if (System.identityHashCode(new Object()) != 1) {
             throw new IllegalStateException(
                     "Start the JVM with @tests/simulation/jvm.options, as tools/simulate.sh does.");

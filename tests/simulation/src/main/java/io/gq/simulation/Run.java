@@ -2,7 +2,7 @@ package io.gq.simulation;
 
 import io.gq.simulation.cluster.Cluster;
 import io.gq.simulation.cluster.ClusterCertificates;
-import io.gq.simulation.cluster.Nemesis;
+import io.gq.simulation.machine.Nemesis;
 import io.gq.simulation.workload.Client;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
@@ -11,20 +11,14 @@ import io.gq.simulation.workload.admin.FinalClusterCheck;
 import io.gq.simulation.workload.admin.Superuser;
 import io.gq.simulation.workload.produce.ReplicatedWorkload;
 import io.gq.simulation.world.SimulatedProcess;
-import io.gq.simulation.world.World;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
-import java.io.PrintStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** One seed's run: the cluster forms, the workloads run under faults, the faults end, and the workloads check what they observed. */
 final class Run {
@@ -35,22 +29,13 @@ final class Run {
     private static final Duration FAULT_GAP_MEAN = Duration.ofSeconds(6);
     private static final Duration POLL = Duration.ofMillis(500);
 
-    record Result(
-            Plan plan,
-            Optional<Throwable> failure,
-            long digest,
-            Duration simulated,
-            long events,
-            Map<String, Long> reached) {}
-
     private final Plan plan;
     private final SimulatedProcess process;
     private final Cluster cluster;
     private final SimulatedStage stage;
     private final Client observer;
-    private boolean faulty = true;
 
-    private Run(Plan plan, SimulatedProcess process, ClusterCertificates certificates) {
+    Run(Plan plan, SimulatedProcess process, ClusterCertificates certificates) {
         this.plan = plan;
         this.process = process;
         this.cluster = new Cluster(
@@ -62,23 +47,7 @@ final class Run {
         this.observer = stage.client();
     }
 
-    /** @param trace receives a line for each event */
-    static Result of(Plan plan, ClusterCertificates certificates, @Nullable PrintStream trace) {
-        World world = new World(plan.seed(), trace);
-        BrokerLogs logs = new BrokerLogs(world);
-        try (logs) {
-            Optional<Throwable> failure = world.run(process -> new Run(plan, process, certificates).perform());
-            return new Result(
-                    plan,
-                    failure,
-                    world.trace().digest(),
-                    Duration.ofNanos(world.nowNanos()),
-                    world.events(),
-                    world.trace().reached());
-        }
-    }
-
-    private void perform() {
+    void perform() {
         stage.note("plan: " + plan);
         cluster.start();
         awaitReady();
@@ -93,7 +62,8 @@ final class Run {
 
         workloads.values().forEach(Workload::start);
         cluster.bucket().faulty(!plan.faults().isEmpty());
-        injectFaults();
+        new Nemesis(process, cluster.machines(), plan.workloads().contains(ReplicatedWorkload.NAME))
+                .injectDuring(plan.faults(), plan.nemeses(), FAULT_GAP_MEAN, this::work);
         cluster.bucket().faulty(false);
         stage.note("the faults are over");
         stage.stop();
@@ -111,21 +81,7 @@ final class Run {
         awaitReady();
     }
 
-    private void injectFaults() {
-        Nemesis nemesis = new Nemesis(process, cluster, plan.workloads().contains(ReplicatedWorkload.NAME));
-        List<CompletableFuture<Void>> nemeses = new ArrayList<>();
-        for (int i = 0; i < plan.nemeses() && !plan.faults().isEmpty(); i++) {
-            CompletableFuture<Void> ended = new CompletableFuture<>();
-            nemeses.add(ended);
-            process.execute(() -> {
-                while (faulty) {
-                    process.pause(Duration.ofNanos(stage.random().nextLong(2 * FAULT_GAP_MEAN.toNanos())));
-                    nemesis.inject(plan.faults()
-                            .get(stage.random().nextInt(plan.faults().size())));
-                }
-                ended.complete(null);
-            });
-        }
+    private void work() {
         process.pause(plan.length().dividedBy(2));
         if (plan.idles()) {
             Duration idle = Duration.ofSeconds(stage.random().nextInt(20, 90));
@@ -134,8 +90,6 @@ final class Run {
             process.pause(idle);
         }
         process.pause(plan.length().dividedBy(2));
-        faulty = false;
-        nemeses.forEach(process::join);
     }
 
     private void awaitStoreEqualsCatalogues() {

@@ -1,8 +1,11 @@
 package io.gq.simulation;
 
 import io.gq.simulation.cluster.ClusterCertificates;
-import io.gq.simulation.cluster.Fault;
+import io.gq.simulation.ledger.RaftPlan;
+import io.gq.simulation.ledger.RaftRun;
+import io.gq.simulation.machine.Fault;
 import io.gq.simulation.workload.Workloads;
+import io.gq.simulation.world.SimulatedProcess;
 import io.gq.simulation.world.Stuck;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.PrimitiveIterator;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -38,6 +42,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private static final Pattern RANGE = Pattern.compile("(\\d{1,18})(?:-(\\d{1,18}))?");
 
+    private record Scenario(long seed, String plan, Consumer<SimulatedProcess> script) {}
+
     @Option(
             names = {"--seed", "--seeds"},
             paramLabel = "N|A-B",
@@ -45,6 +51,12 @@ public final class SimulateCommand implements Callable<Integer> {
             required = true,
             description = "The seeds to run; a range includes both ends.")
     private List<String> seeds = List.of();
+
+    @Option(
+            names = "--raft",
+            description =
+                    "Run only Raft servers, with more faults, elections and membership changes than brokers have.")
+    private boolean raft;
 
     @Option(
             names = "--trace",
@@ -118,13 +130,13 @@ public final class SimulateCommand implements Callable<Integer> {
         }));
         for (LongStream range : ranges) {
             for (PrimitiveIterator.OfLong next = range.iterator(); next.hasNext() && continues(summary); ) {
-                Plan plan = plan(next.nextLong());
+                Scenario scenario = scenario(next.nextLong(), certificates);
                 try {
-                    summary.add(run(plan, certificates));
+                    summary.add(run(scenario));
                 } catch (Stuck e) {
-                    System.out.println("seed " + plan.seed() + " FAILED, and ends the search: " + plan);
-                    report(plan, e);
-                    summary.addStuck(plan.seed());
+                    System.out.println("seed " + scenario.seed() + " FAILED, and ends the search: " + scenario.plan());
+                    report(scenario.seed(), e, List.of());
+                    summary.addStuck(scenario.seed());
                     return 1;
                 }
             }
@@ -139,6 +151,11 @@ public final class SimulateCommand implements Callable<Integer> {
     private void checkOptions() {
         checkNames("--only", only, new WorkloadNames());
         checkNames("--faults", faults, new FaultNames());
+        if (raft && (only != null || pace != null || tiered != null)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--raft cannot be combined with --only, --clients or --tiered, which need brokers.");
+        }
         if (seeds.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--seed needs at least one seed.");
         }
@@ -150,27 +167,41 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    private Run.Result run(Plan plan, ClusterCertificates certificates) {
-        Run.Result result = Run.of(plan, certificates, trace ? System.out : null);
+    private Result run(Scenario scenario) {
+        Result result = Result.of(scenario.seed(), scenario.script(), trace ? System.out : null);
         System.out.printf(
                 Locale.ROOT,
                 "seed %d %s at %.1f s, %d events, history %016x: %s%n",
-                plan.seed(),
+                result.seed(),
                 result.failure().isEmpty() ? "passed" : "FAILED",
                 result.simulated().toMillis() / 1e3,
                 result.events(),
                 result.digest(),
-                plan);
-        result.failure().ifPresent(failure -> report(plan, failure));
+                scenario.plan());
+        result.failure().ifPresent(failure -> report(result.seed(), failure, result.lastEvents()));
         return result;
     }
 
-    private void report(Plan plan, Throwable failure) {
+    private void report(long seed, Throwable failure, List<String> lastEvents) {
+        if (!trace) {
+            lastEvents.forEach(System.out::println);
+        }
         failure.printStackTrace(System.out);
-        System.out.println("Replay it with: tools/simulate.sh --seed " + plan.seed() + option("--only", only)
-                + option("--faults", faults)
-                + (pace == null ? "" : " --clients " + pace.name().toLowerCase(Locale.ROOT))
-                + (tiered == null ? "" : " --tiered " + tiered) + " --trace");
+        System.out.println(
+                "Replay it with: tools/simulate.sh --seed " + seed + (raft ? " --raft" : "") + option("--only", only)
+                        + option("--faults", faults)
+                        + (pace == null ? "" : " --clients " + pace.name().toLowerCase(Locale.ROOT))
+                        + (tiered == null ? "" : " --tiered " + tiered) + " --trace");
+    }
+
+    private Scenario scenario(long seed, ClusterCertificates certificates) {
+        if (raft) {
+            RaftPlan drawn = RaftPlan.of(seed);
+            RaftPlan plan = drawn.withFaults(chosenFaults(drawn.faults()));
+            return new Scenario(seed, plan.toString(), process -> new RaftRun(plan, process).perform());
+        }
+        Plan plan = plan(seed);
+        return new Scenario(seed, plan.toString(), process -> new Run(plan, process, certificates).perform());
     }
 
     private Plan plan(long seed) {
@@ -179,12 +210,16 @@ public final class SimulateCommand implements Callable<Integer> {
         Plan plan = only == null
                 ? paced
                 : paced.withWorkloads(only.stream().distinct().toList());
+        return plan.withFaults(chosenFaults(plan.faults()));
+    }
+
+    private List<Fault> chosenFaults(List<Fault> drawn) {
         List<String> names = faults;
         return names == null
-                ? plan
-                : plan.withFaults(Stream.of(Fault.values())
+                ? drawn
+                : Stream.of(Fault.values())
                         .filter(fault -> names.contains(fault.toString()))
-                        .toList());
+                        .toList();
     }
 
     private LongStream range(String text) {

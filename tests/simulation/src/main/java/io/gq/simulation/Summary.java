@@ -17,10 +17,10 @@ final class Summary {
     private int runs;
     private final long beginNanos = System.nanoTime();
 
-    synchronized void add(Run.Result result) {
+    synchronized void add(Result result) {
         runs++;
         simulated = simulated.plus(result.simulated());
-        result.failure().ifPresent(failure -> failed.add(result.plan().seed()));
+        result.failure().ifPresent(failure -> failed.add(result.seed()));
         result.reached().keySet().forEach(state -> seedsByState.merge(state, 1, Integer::sum));
     }
 

@@ -1,12 +1,5 @@
 package io.gq.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import javax.tools.ToolProvider;
-
 /** A change of one line that breaks the broker, with the workloads and faults that expose it and the failure that it causes. */
 enum PlantedFault {
     METADATA_GOES_BACK(
@@ -82,7 +75,8 @@ enum PlantedFault {
             "bit-rot",
             "Capture|BackupWorkload|tiering failed.*baseOffset");
 
-    private final Path source;
+    private final String module;
+    private final String className;
     private final String right;
     private final String wrong;
     final String workloads;
@@ -97,7 +91,8 @@ enum PlantedFault {
             String workloads,
             String faults,
             String symptom) {
-        this.source = Path.of("../..", module, "src/main/java/io/gq", module, className + ".java");
+        this.module = module;
+        this.className = className;
         this.right = right;
         this.wrong = wrong;
         this.workloads = workloads;
@@ -105,22 +100,7 @@ enum PlantedFault {
         this.symptom = symptom;
     }
 
-    /** Compiles the broken class into the directory. */
-    void plant(Path directory) throws IOException {
-        String text = Files.readString(source);
-        assertThat(text).as("the line to break in %s", source).contains(right);
-        Path broken = Files.writeString(directory.resolve(source.getFileName()), text.replace(right, wrong));
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(
-                                null,
-                                null,
-                                null,
-                                "-proc:none",
-                                "-cp",
-                                Simulator.CLASS_PATH,
-                                "-d",
-                                directory.toString(),
-                                broken.toString()))
-                .isZero();
+    Mutation mutation() {
+        return Mutation.of(module, "io/gq/" + module + "/" + className, right, wrong);
     }
 }

@@ -13,26 +13,41 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("long")
 final class PlantedFaultsTest {
 
+    @TempDir
+    Path directory;
+
     @ParameterizedTest
     @EnumSource(PlantedFault.class)
-    void shouldFindThePlantedFault(PlantedFault fault, @TempDir Path directory) throws Exception {
-        fault.plant(directory);
+    void shouldFindTheFaultInTheBroker(PlantedFault fault) throws Exception {
+        fault.mutation().plant(directory);
 
         Simulator.Result result = new Simulator(directory)
                 .run(
-                        "--seeds",
-                        "1-40",
+                        "--seeds=1-40",
                         "--fail-fast",
-                        "--clients",
-                        "fast",
-                        "--only",
-                        fault.workloads,
-                        "--faults",
-                        fault.faults);
+                        "--clients=fast",
+                        "--only=" + fault.workloads,
+                        "--faults=" + fault.faults);
 
+        assertFound(fault, result, fault.symptom);
+    }
+
+    @ParameterizedTest
+    @EnumSource(PlantedRaftFault.class)
+    void shouldFindTheFaultInRaft(PlantedRaftFault fault) throws Exception {
+        fault.mutation().plant(directory);
+
+        Simulator.Result result = new Simulator(directory).run("--raft", "--seeds=1-300", "--fail-fast");
+
+        assertFound(fault, result, fault.symptom);
+    }
+
+    private static void assertFound(Enum<?> fault, Simulator.Result result, String symptom) {
         System.out.println(fault + ": "
                 + result.output().lines().reduce((first, second) -> second).orElseThrow());
         assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
-        assertThat(result.output()).containsPattern(fault.symptom);
+        // The trace before it may mention the symptom by chance.
+        assertThat(result.output().substring(result.output().indexOf("FAILED: ")))
+                .containsPattern(symptom);
     }
 }

@@ -17,14 +17,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SimulationTest {
 
     private static final int SEEDS = 10;
+    private static final int RAFT_SEEDS = 30;
 
-    /** It has fast clients, which keeps a run of one seed short. */
+    /** With slow clients, which the check named simulation has, a seed takes several times as long. */
+    private static final String FAST = "--clients=fast";
+
     private static final int FIRST = 3;
 
     @TempDir
     Path directory;
 
-    /** The digest covers the time of every gRPC message, its bytes (except for settings), log lines and the clients' operations. */
+    /** The digest covers the time of every gRPC and Raft message, its bytes (except for settings), log lines and the clients' operations. */
     @Test
     @Tag("simulation")
     @Timeout(value = 30, unit = TimeUnit.MINUTES) // it yields the processors to the tests beside it
@@ -34,11 +37,37 @@ final class SimulationTest {
         int lastSeed = FIRST + seeds - 1;
         Simulator simulator = new Simulator(directory);
 
-        List<String> all = histories(simulator.run("--seeds", FIRST + "-" + lastSeed));
-        List<String> last = histories(simulator.run("--seed", String.valueOf(lastSeed), "--trace"));
+        List<String> all = histories(simulator.run("--seeds", FIRST + "-" + lastSeed, FAST));
+        List<String> last = histories(simulator.run("--seed", String.valueOf(lastSeed), FAST, "--trace"));
 
         assertThat(all).hasSize(seeds).doesNotHaveDuplicates();
         assertThat(last).containsExactly(all.get(seeds - 1));
+    }
+
+    @Test
+    @Tag("simulation")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    @Tag("slow")
+    void shouldPassTheRaftTestAndRepeatItsLastSeedInAnotherJvmWithATrace() throws Exception {
+        int seeds = Seeds.scaled(RAFT_SEEDS);
+        Simulator simulator = new Simulator(directory);
+
+        List<String> all = histories(simulator.run("--raft", "--seeds", "1-" + seeds));
+        List<String> last = histories(simulator.run("--raft", "--seed", String.valueOf(seeds), "--trace"));
+
+        assertThat(all).hasSize(seeds).doesNotHaveDuplicates();
+        assertThat(last).containsExactly(all.get(seeds - 1));
+    }
+
+    /** The long test that plants them runs rarely, and would notice late that a line has changed. */
+    @Test
+    void shouldFindTheLineOfEveryPlantedFault() throws Exception {
+        for (PlantedFault fault : PlantedFault.values()) {
+            assertThat(fault.mutation().mutatedSource()).isNotEmpty();
+        }
+        for (PlantedRaftFault fault : PlantedRaftFault.values()) {
+            assertThat(fault.mutation().mutatedSource()).isNotEmpty();
+        }
     }
 
     @ParameterizedTest

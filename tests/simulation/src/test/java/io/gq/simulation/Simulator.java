@@ -23,6 +23,7 @@ record Simulator(Path directory) {
                 "nice", // it has no deadlines in real time, unlike the tests that run beside it
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@jvm.options",
+                "-javaagent:target/simulation-agent.jar",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 directory + File.pathSeparator + CLASS_PATH,

@@ -1,8 +1,11 @@
 package io.gq.simulation.cluster;
 
+import static io.gq.simulation.machine.Machines.address;
+
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.BrokerFlags;
 import io.gq.broker.config.ConfigLoader;
+import io.gq.simulation.machine.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +19,11 @@ import java.util.stream.IntStream;
 final class ClusterSettings {
 
     static final int PORT = 9092;
-    static final String DATA_DIR = "/data";
 
     private static final int VOTERS = 3;
 
     private final List<String> shared = new ArrayList<>(List.of(
-            "data_dir=" + DATA_DIR,
+            "data_dir=" + SimulatedDisk.DATA,
             "insecure=true",
             "http.enabled=false",
             "listeners.kafka.api=kafka",
@@ -66,14 +68,13 @@ final class ClusterSettings {
         shared.addAll(security);
     }
 
-    static String address(int node) {
-        return "127.0.1." + node;
-    }
-
     BrokerConfig of(int node) {
         List<String> settings = new ArrayList<>(shared);
         settings.add("node_id=" + node);
         settings.add("listeners.grpc.bind=" + address(node) + ":" + PORT);
+        settings.add("listeners.raft.bind=" + address(node) + ":8001");
+        settings.add("listeners.controller.bind=" + address(node) + ":8101");
+        settings.add("listeners.raft_replicated.bind=" + address(node) + ":8201");
         return ConfigLoader.load(
                         new BrokerFlags(Optional.empty(), Optional.empty(), Optional.empty(), settings), Map.of())
                 .config();

@@ -12,11 +12,14 @@ import io.gq.raft.GroupHost;
 import io.gq.raft.RaftConfig;
 import io.gq.raft.RaftEnvironment;
 import io.gq.raft.RaftNode;
+import io.gq.simulation.machine.WatchedRaft;
 import io.gq.simulation.network.Caller;
+import io.gq.simulation.network.Host;
 import io.gq.simulation.network.ServiceDoor;
 import io.gq.simulation.network.SimulatedServerBuilder;
-import io.gq.simulation.raft.RaftWorld;
+import io.gq.simulation.world.SimulatedProcess;
 import io.grpc.ServerBuilder;
+import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +28,9 @@ import java.util.function.BooleanSupplier;
 
 /** A broker's listeners and connections on the simulated network. */
 record SimulatedNodeNetwork(
-        RaftWorld raft,
-        RaftWorld.Site site,
+        WatchedRaft raft,
+        SimulatedProcess process,
+        Host host,
         Executor meshThread,
         Optional<X509Certificate> certificate,
         ObjectStore objects)
@@ -38,7 +42,7 @@ record SimulatedNodeNetwork(
 
     @Override
     public Connector peers(Executor callbacks) {
-        return new Caller(site.process(), site.host(), callbacks, certificate);
+        return new Caller(process, host, callbacks, certificate);
     }
 
     @Override
@@ -49,21 +53,18 @@ record SimulatedNodeNetwork(
     @Override
     public ServerBuilder<?> grpcServer(Listener listener) {
         return new SimulatedServerBuilder(
-                site.process(),
-                site.host(),
-                listener.bind().port(),
-                listener.tls().isPresent());
+                process, host, listener.bind().port(), listener.tls().isPresent());
     }
 
     @Override
     public FrontDoor kafkaDoor(
             KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered) {
-        return new ServiceDoor(site.process(), site.host(), environment.services());
+        return new ServiceDoor(process, host, environment.services());
     }
 
     @Override
-    public GroupHost startRaft(RaftNode node, RaftConfig config, RaftEnvironment environment) {
-        return raft.start(site, node, config, environment);
+    public GroupHost startRaft(RaftNode node, RaftConfig config, RaftEnvironment environment) throws IOException {
+        return raft.start(node, config, environment);
     }
 
     @Override

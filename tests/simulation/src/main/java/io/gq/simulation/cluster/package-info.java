@@ -1,4 +1,4 @@
-/** The brokers' machines, and the faults that they suffer. */
+/** Brokers on simulated machines. */
 @NullMarked
 package io.gq.simulation.cluster;
 

@@ -1,4 +1,4 @@
-/** A small Raft over the simulated network and disks, which stands in for Ratis. */
+/** Raft's invariants, checked on the real replicas after every event. */
 @NullMarked
 package io.gq.simulation.raft;
 

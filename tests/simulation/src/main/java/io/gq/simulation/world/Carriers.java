@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -21,6 +22,7 @@ final class Carriers {
 
     private final Duration stuckAfter;
 
+    private final ThreadFactory threads;
     private final BooleanSupplier step;
     private final Deque<Thread> spare = new ArrayDeque<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -32,12 +34,13 @@ final class Carriers {
      * @param stuckAfter the real time that one event may wait or compute
      * @param step runs one event, never throws, and returns false when the run is over
      */
-    Carriers(Duration stuckAfter, BooleanSupplier step) {
+    Carriers(Duration stuckAfter, ThreadFactory threads, BooleanSupplier step) {
+        this.threads = threads;
         this.stuckAfter = stuckAfter;
         this.step = step;
     }
 
-    /** @throws Stuck if a task loops, or waits in a way that is not simulated, such as for a lock that a blocked task holds */
+    /** @throws Stuck if a task loops, or waits in a way that is not simulated */
     void run() {
         handTo(newCarrier());
         long stepsBefore = -1;
@@ -49,7 +52,7 @@ final class Carriers {
                 stepsBefore = steps;
                 cpuBeforeNanos = cpuNanos;
             } else if (thread.getState() != Thread.State.RUNNABLE) {
-                throw new Stuck("A task neither returns nor blocks through Waits.", thread);
+                throw new Stuck("A task waits in a way that is not simulated.", thread);
             } else if (cpuNanos - cpuBeforeNanos
                     > stuckAfter.toNanos()) { // processor time, because the machine may be overloaded
                 throw new Stuck("A task does not return.", thread);
@@ -84,7 +87,7 @@ final class Carriers {
     }
 
     private Thread newCarrier() {
-        Thread carrier = new Thread(this::carry, "simulation");
+        Thread carrier = threads.newThread(this::carry);
         carrier.setDaemon(true);
         carrier.start();
         return carrier;

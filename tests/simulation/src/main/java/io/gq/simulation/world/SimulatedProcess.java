@@ -45,11 +45,12 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
     private final Map<Long, Thread> blocked = new LinkedHashMap<>();
 
     private final List<Runnable> onExit = new ArrayList<>();
-    private Runnable invariant = () -> {};
+    private final List<Runnable> invariants = new ArrayList<>();
     private boolean alive = true;
     private boolean paused;
     private boolean catchingUp;
     private long taskCostNanos;
+    private int preemptedOneIn;
 
     SimulatedProcess(World world, String name) {
         this.world = world;
@@ -68,9 +69,15 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
         return alive;
     }
 
-    /** Sets a check that runs after every task. */
+    /** Adds a check that runs whenever a task has ended or blocked. It must not change anything. */
     public void invariant(Runnable check) {
-        invariant = check;
+        invariants.add(check);
+    }
+
+    void checkInvariant() {
+        for (int i = 0; alive && i < invariants.size(); i++) {
+            invariants.get(i).run();
+        }
     }
 
     /** Adds what the operating system does when the process ends. */
@@ -81,6 +88,11 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
     /** A task that is running continues to its end, so everything that it could affect must check {@link #alive}. */
     public void kill() {
         if (alive) {
+            if (equals(world.running())) { // the task that is being cut short may have sent something
+                world.current(null);
+                checkInvariant();
+                world.current(this);
+            }
             alive = false;
             backlog.clear();
             blocked.values().forEach(world::unwind);
@@ -98,6 +110,17 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
     /** Lets each task take up to this much time, so that they queue as on an overloaded machine; 0 ends that. */
     public void starve(long costNanos) {
         taskCostNanos = costNanos;
+    }
+
+    /** Lets a task lose the processor before one in so many of Raft's locks, which exposes races within tasks; 0 ends that. */
+    public void preempt(int oneIn) {
+        preemptedOneIn = oneIn;
+    }
+
+    void offerPreemption() {
+        if (preemptedOneIn > 0 && Draw.oneIn(world.random(), preemptedOneIn)) {
+            pause(Duration.ofNanos(world.latencyNanos(DESCHEDULED_NANOS)));
+        }
     }
 
     @Override
@@ -154,9 +177,6 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
         world.current(this);
         try {
             task.run();
-            if (alive) {
-                invariant.run();
-            }
         } catch (RuntimeException | Error e) {
             if (alive) {
                 world.fail(e);
@@ -193,6 +213,11 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
             world.current(this);
             timer.cancel();
         }
+        checkAlive();
+    }
+
+    /** Unwinds the calling task if the process was killed. */
+    public void checkAlive() {
         if (!alive) {
             throw new Killed();
         }

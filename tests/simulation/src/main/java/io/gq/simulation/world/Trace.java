@@ -1,7 +1,10 @@
 package io.gq.simulation.world;
 
 import java.io.PrintStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -10,7 +13,19 @@ import org.jspecify.annotations.Nullable;
 /** What happened in a run: a digest of its history, the rare states that it reached, and optionally a line for each event. */
 public final class Trace {
 
+    private static final int RECENT_LINES = 5_000;
+
+    /** Its text is built only if it is shown. */
+    private record Line(long nanos, String source, Supplier<String> event) {
+
+        @Override
+        public String toString() {
+            return String.format(Locale.ROOT, "%11.6f  %-10s %s", nanos / 1e9, source, event.get());
+        }
+    }
+
     private final Timeline timeline;
+    private final Deque<Line> recent = new ArrayDeque<>();
     private final @Nullable PrintStream out;
     private final Map<String, Long> reached = new HashMap<>();
     private long digest;
@@ -33,9 +48,18 @@ public final class Trace {
 
     /** Adds a line that is no part of the digest. */
     public void print(String source, Supplier<String> event) {
+        Line line = new Line(timeline.nowNanos(), source, event);
         if (out != null) {
-            out.printf(Locale.ROOT, "%11.6f  %-10s %s%n", timeline.nowNanos() / 1e9, source, event.get());
+            out.println(line);
         }
+        if (recent.size() == RECENT_LINES) {
+            recent.remove();
+        }
+        recent.add(line);
+    }
+
+    public List<String> recentLines() {
+        return recent.stream().map(Line::toString).toList();
     }
 
     public void reached(String state) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,8 @@ public final class World {
     private static final long EVENTS_MAX = 30_000_000;
 
     private final Timeline timeline = new Timeline();
-    private final Carriers carriers = new Carriers(Duration.ofSeconds(30), this::step);
+    private final Carriers carriers = new Carriers(Duration.ofSeconds(30), Carrier::new, this::step);
+    private final Locks locks = new Locks(this);
     private final Set<SimulatedProcess> processes = new LinkedHashSet<>();
     private final Deque<Thread> unwinding = new ArrayDeque<>();
     private final SplittableRandom random;
@@ -36,6 +38,11 @@ public final class World {
     public World(long seed, @Nullable PrintStream out) {
         this.random = new SplittableRandom(seed);
         this.trace = new Trace(timeline, out);
+    }
+
+    /** The run that the calling thread belongs to, if any. */
+    public static @Nullable World ofThread() {
+        return Thread.currentThread() instanceof Carrier carrier ? carrier.world() : null;
     }
 
     /** Runs until the script returns or something fails, and returns the first failure. Throws {@link Stuck} if a task hangs. */
@@ -80,6 +87,10 @@ public final class World {
         return timeline;
     }
 
+    public Locks locks() {
+        return locks;
+    }
+
     public Trace trace() {
         return trace;
     }
@@ -102,6 +113,23 @@ public final class World {
         return Optional.ofNullable(current);
     }
 
+    /** Reads the state of other processes. Until it returns, no lock makes the caller wait. */
+    public <T> T observe(Supplier<T> question) {
+        SimulatedProcess caller = current;
+        current = null;
+        try {
+            return question.get();
+        } finally {
+            current = caller;
+        }
+    }
+
+    /** As {@link #current()}, for the callers that cannot afford an allocation. */
+    @Nullable
+    SimulatedProcess running() {
+        return current;
+    }
+
     void current(@Nullable SimulatedProcess process) {
         current = process;
     }
@@ -116,8 +144,12 @@ public final class World {
     }
 
     private boolean step() {
+        SimulatedProcess last = current;
         current = null;
         try {
+            if (last != null && !ending) {
+                last.checkInvariant();
+            }
             if (!unwinding.isEmpty()) {
                 carriers.resume(unwinding.remove());
             } else if (ending) {
@@ -132,5 +164,16 @@ public final class World {
             fail(e);
         }
         return true;
+    }
+
+    private final class Carrier extends Thread {
+
+        Carrier(Runnable task) {
+            super(task, "simulation");
+        }
+
+        World world() {
+            return World.this;
+        }
     }
 }

@@ -28,11 +28,11 @@ final class CarriersTest {
     @Test
     void shouldReportAWaitThatIsNotSimulated() {
         assertThatThrownBy(() -> run(() -> LockSupport.parkNanos(1_000_000_000)))
-                .hasMessageContaining("Waits");
+                .hasMessageContaining("not simulated");
     }
 
     private void run(Runnable repeated) {
-        new Carriers(Duration.ofMillis(200), () -> {
+        new Carriers(Duration.ofMillis(200), Thread::new, () -> {
                     while (!released.get()) {
                         repeated.run();
                     }

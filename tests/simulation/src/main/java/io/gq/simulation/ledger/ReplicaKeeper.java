@@ -1,0 +1,150 @@
+package io.gq.simulation.ledger;
+
+import static io.gq.simulation.ledger.LedgerCluster.TIMEOUT;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
+import io.gq.raft.GroupReplica;
+import io.gq.raft.Presence;
+import io.gq.raft.RaftHost;
+import io.gq.simulation.world.Draw;
+import io.gq.simulation.world.SimulatedProcess;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/** Keeps one replica where its group belongs, by the same steps as a broker's reconciler: it founds, opens, rejoins or leaves. */
+final class ReplicaKeeper {
+
+    private final LedgerCluster cluster;
+    private final LedgerGroup group;
+    private final LedgerServer server;
+    private final PeerId self;
+    private final RaftHost host;
+    private final SimulatedProcess process;
+    private boolean working;
+    private boolean member;
+    private boolean gone;
+
+    ReplicaKeeper(
+            LedgerCluster cluster, LedgerGroup group, LedgerServer server, RaftHost host, SimulatedProcess process) {
+        this.cluster = cluster;
+        this.group = group;
+        this.server = server;
+        this.self = server.self();
+        this.host = host;
+        this.process = process;
+    }
+
+    void reconcile() {
+        boolean wanted = group.belongsOn(self.node());
+        if (working || (wanted ? member && host.group(group.id).isPresent() : gone)) {
+            return;
+        }
+        working = true;
+        process.execute(() -> {
+            try {
+                member = false;
+                gone = false;
+                if (wanted) {
+                    open();
+                    member = true;
+                } else {
+                    leave();
+                    gone = true;
+                }
+            } catch (BrokerException e) {
+                note("tries again: " + e.getMessage());
+            }
+            working = false;
+        });
+    }
+
+    private void open() {
+        Presence presence = host.presence(group.id);
+        if (presence == Presence.NONE && group.founders.contains(self) && !group.departed.contains(self)) {
+            found();
+            return;
+        }
+        if (presence == Presence.PRESENT && openFiles()) {
+            return;
+        }
+        LogPosition dismissal = dismiss();
+        note("rejoins after " + dismissal);
+        process.world().trace().reached("ledger: a replica joined with " + presence);
+        host.openEmpty(group.id, dismissal, server);
+        boolean learner = group.learners.contains(self.node());
+        ask(leader -> learner ? leader.admitLearner(self, TIMEOUT) : leader.admit(self, TIMEOUT));
+    }
+
+    /** Every founder tries to lead the first term, although only the first may. */
+    private void found() {
+        GroupReplica replica = host.found(group.id, group.founders, server);
+        var unused = replica.firstVote().thenAccept(voted -> {
+            if (voted && process.alive()) {
+                group.firstVotes.add(self);
+            }
+        });
+        process.pause(TIMEOUT.dividedBy(100));
+        if (2 * group.firstVotes.size() > group.founders.size() && replica.leadFirstTerm()) {
+            process.world().trace().reached("ledger: a founder led without an election");
+        }
+    }
+
+    private boolean openFiles() {
+        try {
+            GroupReplica replica = host.open(group.id, List.of(), server);
+            return !replica.isBehindDismissal()
+                    && (group.learners.contains(self.node())
+                                    ? replica.members().learners()
+                                    : replica.members().voters())
+                            .contains(self);
+        } catch (BrokerException e) {
+            if (e.code() != ErrorCode.REPLICA_DAMAGED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private void leave() {
+        if (host.presence(group.id) != Presence.NONE) {
+            group.departed.add(self);
+            if (!group.deleted) {
+                host.group(group.id)
+                        .filter(replica -> replica.leadership().ready())
+                        .ifPresent(replica -> {
+                            var unused = replica.transferLeadership(
+                                    Draw.oneOf(process.world().random(), List.copyOf(group.voters)), TIMEOUT);
+                        });
+                dismiss();
+            }
+            host.delete(group.id, server);
+        }
+    }
+
+    private LogPosition dismiss() {
+        return ask(leader -> leader.dismiss(self.node(), TIMEOUT));
+    }
+
+    private <T> T ask(Function<GroupReplica, CompletableFuture<T>> call) {
+        try {
+            return process.get(cluster.onLeader(group, call), TIMEOUT.multipliedBy(2));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof BrokerException rejection) {
+                throw rejection;
+            }
+            throw new IllegalStateException(e);
+        } catch (InterruptedException | TimeoutException e) {
+            throw new BrokerException(ErrorCode.TIMEOUT, "the leader did not respond");
+        }
+    }
+
+    private void note(String event) {
+        process.world().trace().print(process.name(), () -> "group=" + group.id + " " + event);
+    }
+}

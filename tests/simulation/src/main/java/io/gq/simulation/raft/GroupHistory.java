@@ -1,0 +1,109 @@
+package io.gq.simulation.raft;
+
+import io.gq.core.GroupId;
+import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
+import io.gq.simulation.world.World;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** What all replicas of one group have done so far, and the invariants that hold between them. */
+final class GroupHistory {
+
+    /** What one replica must still have after a restart. */
+    static final class Promises {
+        final NavigableMap<Long, PeerId> votes = new TreeMap<>();
+        LogPosition flushed = LogPosition.NONE;
+    }
+
+    private final World world;
+    private final GroupId group;
+    private final Map<Long, PeerId> leaders = new HashMap<>();
+    private final Map<PeerId, Promises> promises = new HashMap<>();
+    private final Map<LogPosition, LoggedEntry> entries = new HashMap<>();
+    private final List<LoggedEntry> committed = new ArrayList<>();
+    private final NavigableMap<Long, LoggedEntry> lastCommittedByTerm = new TreeMap<>();
+
+    GroupHistory(World world, GroupId group) {
+        this.world = world;
+        this.group = group;
+    }
+
+    /** Ends the run. It throws nothing, because the broker's code may be on the stack, and would catch it. */
+    void violated(String invariant, String what) {
+        world.fail(new AssertionError(invariant + ": in group " + group + ", " + what + "."));
+    }
+
+    void reached(String state) {
+        world.trace().reached("raft: " + state);
+    }
+
+    Promises promisesOf(PeerId peer) {
+        return promises.computeIfAbsent(peer, unused -> new Promises());
+    }
+
+    /** A replica that was dismissed starts anew as another member. */
+    void release(PeerId peer) {
+        promises.remove(peer);
+    }
+
+    void voted(long term, PeerId voter, PeerId candidate) {
+        PeerId earlier = promisesOf(voter).votes.put(term, candidate);
+        if (earlier != null && !earlier.equals(candidate)) {
+            violated("Two votes", voter + " voted for " + earlier + " and for " + candidate + " in term " + term);
+        }
+    }
+
+    /** Returns the last entry that was committed in an earlier term, which the leader must hold. */
+    @Nullable
+    LoggedEntry elected(long term, PeerId leader) {
+        PeerId other = leaders.put(term, leader);
+        if (other != null) {
+            violated("Two leaders", other + " and then " + leader + " became the leader of term " + term);
+        }
+        Map.Entry<Long, LoggedEntry> before = lastCommittedByTerm.lowerEntry(term);
+        return before == null ? null : before.getValue();
+    }
+
+    /** Logs match if an entry has the same command and the same predecessor in all of them. */
+    LoggedEntry logged(PeerId peer, LogPosition position, long previousTerm, @Nullable ByteString command) {
+        LoggedEntry entry = entries.computeIfAbsent(position, LoggedEntry::new);
+        if (entry.previousTerm == LoggedEntry.UNKNOWN_TERM) {
+            entry.previousTerm = previousTerm;
+        } else if (previousTerm != LoggedEntry.UNKNOWN_TERM && previousTerm != entry.previousTerm) {
+            violated(
+                    "Logs differ",
+                    entry + " follows term " + previousTerm + " on " + peer + ", and term " + entry.previousTerm
+                            + " elsewhere");
+        }
+        if (entry.command == null) {
+            entry.command = command;
+        } else if (command != null && !command.equals(entry.command)) {
+            violated("Logs differ", entry + " has another command on " + peer);
+        }
+        return entry;
+    }
+
+    long commitIndex() {
+        return committed.size() - 1L;
+    }
+
+    /** @param entry the one after {@link #commitIndex} */
+    void commit(LoggedEntry entry, long term) {
+        committed.add(entry);
+        lastCommittedByTerm.put(term, entry);
+    }
+
+    void checkCommitted(PeerId peer, LoggedEntry entry) {
+        LoggedEntry first = committed.get(Math.toIntExact(entry.position.index()));
+        if (!first.equals(entry)) {
+            violated("Lost entry", peer + " committed " + entry + " in place of " + first);
+        }
+    }
+}

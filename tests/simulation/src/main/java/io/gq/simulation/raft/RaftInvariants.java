@@ -1,0 +1,64 @@
+package io.gq.simulation.raft;
+
+import io.gq.core.GroupId;
+import io.gq.core.PeerId;
+import io.gq.raft.HostProbe;
+import io.gq.raft.RaftHost;
+import io.gq.simulation.world.SimulatedProcess;
+import io.gq.simulation.world.World;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/** Checks the safety of all Raft groups of a run. docs/internals/simulation.md lists the invariants. */
+public final class RaftInvariants {
+
+    /** The disks' own account, which does not depend on what a log reports. */
+    public interface Disks {
+
+        /** False if the command is known never to have been synced on the peer's machine. */
+        boolean mayHold(PeerId peer, ByteString command);
+    }
+
+    private final World world;
+    private final Disks disks;
+    private final Map<GroupId, GroupHistory> groups = new HashMap<>();
+
+    public RaftInvariants(World world, Disks disks) {
+        this.world = world;
+        this.disks = disks;
+    }
+
+    /** Checks the server's replicas after each event of its process. */
+    public void watch(SimulatedProcess process, RaftHost server) {
+        HostProbe probe = new HostProbe(server);
+        List<ReplicaWatch> replicas = new ArrayList<>();
+        process.invariant(() -> {
+            for (int i = 0; i < replicas.size(); i++) {
+                if (!replicas.get(i).check()) {
+                    replicas.remove(i--);
+                }
+            }
+            probe.forEachStarted((group, replica) -> {
+                ReplicaWatch watch = new ReplicaWatch(history(group), disks, replica, server.synced());
+                if (watch.check()) {
+                    replicas.add(watch);
+                }
+            });
+        });
+    }
+
+    public void voted(GroupId group, long term, PeerId voter, PeerId candidate) {
+        world.trace()
+                .print(
+                        "broker " + voter.node(),
+                        () -> "votes for " + candidate.node() + " in term " + term + " group=" + group);
+        history(group).voted(term, voter, candidate);
+    }
+
+    private GroupHistory history(GroupId group) {
+        return groups.computeIfAbsent(group, id -> new GroupHistory(world, id));
+    }
+}

@@ -1,0 +1,229 @@
+package io.gq.simulation.raft;
+
+import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
+import io.gq.raft.log.GroupLog;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.VotingRights;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.jspecify.annotations.Nullable;
+
+/** Follows one replica from its start until it closes, and compares each change with the history of its group. */
+final class ReplicaWatch {
+
+    private static final long NO_TERM = -1;
+
+    private final GroupHistory history;
+    private final RaftInvariants.Disks disks;
+    private final RaftServer.Division replica;
+    private final GroupLog log;
+    private final PeerId self;
+
+    /** The log as it was last seen, from {@link #startIndex} on. */
+    private final List<LoggedEntry> entries = new ArrayList<>();
+
+    private @Nullable TermIndex lastSeen;
+    private long startIndex;
+    private long flushIndex = -1;
+    private long commitIndex = -1;
+    private long ledTerm = NO_TERM;
+    private RaftConfiguration members;
+
+    /** @param synced whether a flushed entry survives the loss of power */
+    ReplicaWatch(GroupHistory history, RaftInvariants.Disks disks, RaftServer.Division replica, boolean synced) {
+        this.history = history;
+        this.disks = disks;
+        this.replica = replica;
+        this.log = (GroupLog) replica.getRaftLog();
+        this.self = PeerId.parse(replica.getId().toString());
+        this.members = replica.getRaftConf();
+        readLog();
+        if (VotingRights.isSuspended(replica)) {
+            history.release(self);
+        }
+        checkVote(history.promisesOf(self).votes.lastEntry());
+        LogPosition flushed = history.promisesOf(self).flushed;
+        if (synced && !holds(flushed)) {
+            history.violated("Lost entry", self + " had flushed " + flushed + ", and has restarted without it");
+        }
+    }
+
+    private void checkVote(Map.@Nullable Entry<Long, PeerId> last) {
+        RaftStorageMetadata stored = log.loadMetadata();
+        if (last != null
+                && stored.getTerm() <= last.getKey()
+                && !(stored.getTerm() == last.getKey()
+                        && last.getValue()
+                                .toString()
+                                .equals(stored.getVotedFor().toString()))) {
+            history.violated(
+                    "Lost vote",
+                    self + " voted for " + last.getValue() + " in term " + last.getKey() + ", and has restarted with "
+                            + stored);
+        }
+    }
+
+    /** Returns false once the replica has closed. */
+    boolean check() {
+        boolean open = log.isOpened();
+        if (open) {
+            readLog();
+        }
+        readFlushIndex();
+        long term = replica.getInfo().isLeader() ? replica.getInfo().getCurrentTerm() : NO_TERM;
+        if (term != NO_TERM && term != ledTerm) {
+            checkElection(term);
+        }
+        if (log.getLastCommittedIndex() > commitIndex) {
+            commitIndex = log.getLastCommittedIndex();
+            checkCommit(term == NO_TERM ? ledTerm : term);
+        }
+        ledTerm = term;
+        members = replica.getRaftConf();
+        return open;
+    }
+
+    private @Nullable LoggedEntry at(long index) {
+        return index < startIndex || index >= endIndex() ? null : entries.get((int) (index - startIndex));
+    }
+
+    private long endIndex() {
+        return startIndex + entries.size();
+    }
+
+    private boolean holds(LogPosition position) {
+        LoggedEntry entry = at(position.index());
+        return entry == null ? position.index() <= log.getSnapshotIndex() : entry.position.equals(position);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the log creates a new object with each change
+    private void readLog() {
+        TermIndex last = log.getLastEntryTermIndex();
+        if (last == lastSeen) {
+            return;
+        }
+        lastSeen = last;
+        if (last == null) {
+            cutAt(Math.max(startIndex, log.getSnapshotIndex() + 1));
+            return;
+        }
+        long from = last.getIndex() + 1;
+        while (log.getTermIndex(from - 1) != null && !isUnchanged(from - 1)) {
+            from--;
+        }
+        if (!isUnchanged(from - 1)) { // the log starts here, after a snapshot
+            entries.clear();
+            startIndex = from;
+        }
+        cutAt(from);
+        for (long index = from; index <= last.getIndex(); index++) {
+            LoggedEntry previous = at(index - 1);
+            LogEntryProto cached = log.getIfCached(index);
+            entries.add(history.logged(
+                    self,
+                    new LogPosition(log.getTermIndex(index).getTerm(), index),
+                    previous == null ? LoggedEntry.UNKNOWN_TERM : previous.position.term(),
+                    cached == null ? null : cached.getStateMachineLogEntry().getLogData()));
+        }
+    }
+
+    private boolean isUnchanged(long index) {
+        LoggedEntry seen = at(index);
+        TermIndex now = log.getTermIndex(index);
+        return seen != null && now != null && seen.position.term() == now.getTerm();
+    }
+
+    private void cutAt(long index) {
+        if (index < endIndex()) {
+            history.reached("a log was truncated");
+            if (index <= commitIndex) {
+                history.violated("Lost entry", self + " truncated " + at(index) + ", which it had committed");
+            }
+            entries.subList((int) (index - startIndex), entries.size()).clear();
+        }
+        if (index <= flushIndex) {
+            flushed(index - 1);
+        }
+    }
+
+    private void readFlushIndex() {
+        long now = log.getFlushIndex();
+        if (now == flushIndex) {
+            return;
+        }
+        for (long index = Math.max(flushIndex + 1, startIndex); index <= now && index < endIndex(); index++) {
+            entries.get((int) (index - startIndex)).flushedBy.add(self);
+        }
+        flushed(now);
+    }
+
+    private void flushed(long index) {
+        flushIndex = index;
+        LoggedEntry last = at(index);
+        history.promisesOf(self).flushed = last == null ? LogPosition.NONE : last.position;
+    }
+
+    private void checkElection(long term) {
+        LoggedEntry required = history.elected(term, self);
+        if (required != null && !holds(required.position)) {
+            history.violated("Lost entry", self + " leads term " + term + " without the committed " + required);
+        }
+    }
+
+    /** @param term in which this replica leads, or did before this event */
+    private void checkCommit(long term) {
+        LoggedEntry known = at(Math.min(commitIndex, history.commitIndex()));
+        if (known != null) {
+            history.checkCommitted(self, known);
+        }
+        if (commitIndex <= history.commitIndex()) {
+            return;
+        }
+        LoggedEntry last = at(commitIndex);
+        if (last == null || last.position.term() != term) {
+            history.violated(
+                    "Early commit",
+                    self + " committed " + (last == null ? "index " + commitIndex : last)
+                            + ", but it does not lead that entry's term");
+            return;
+        }
+        for (long index = history.commitIndex() + 1; index <= commitIndex; index++) {
+            LoggedEntry entry = entries.get((int) (index - startIndex));
+            checkMajority(entry);
+            history.commit(entry, term);
+        }
+    }
+
+    /** The members may have changed in this event, before the commit or after it. */
+    private void checkMajority(LoggedEntry entry) {
+        Predicate<PeerId> durable =
+                peer -> entry.flushedBy.contains(peer) && (entry.command == null || disks.mayHold(peer, entry.command));
+        if (!isMajority(members, durable) && !isMajority(replica.getRaftConf(), durable)) {
+            history.violated(
+                    "No majority",
+                    self + " committed " + entry + ", which is durable only on "
+                            + entry.flushedBy.stream().filter(durable).toList() + " of " + members);
+        }
+    }
+
+    private static boolean isMajority(RaftConfiguration members, Predicate<PeerId> durable) {
+        return isMajority(members.getCurrentPeers(), durable)
+                && (members.getPreviousPeers().isEmpty() || isMajority(members.getPreviousPeers(), durable));
+    }
+
+    private static boolean isMajority(Collection<RaftPeer> voters, Predicate<PeerId> durable) {
+        long count = voters.stream()
+                .filter(voter -> durable.test(PeerId.parse(voter.getId().toString())))
+                .count();
+        return 2 * count > voters.size();
+    }
+}

@@ -1,0 +1,53 @@
+package io.gq.simulation;
+
+/** A change of one line that breaks Raft, with the invariant that it violates. The Raft test must find it with the seeds' own faults. */
+enum PlantedRaftFault {
+    HALF_IS_A_MAJORITY(
+            "org/apache/ratis/server/impl/PooledLeader",
+            "indexes[(indexes.length - 1) / 2]",
+            "indexes[indexes.length / 2]",
+            "No majority"),
+    ENTRY_OF_AN_EARLIER_TERM_IS_COMMITTED_BY_COUNTING(
+            "io/gq/raft/log/GroupLog", " || file.term(index) != currentTerm", "", "Early commit"),
+    CONFLICTING_ENTRY_IS_KEPT(
+            "io/gq/raft/log/GroupLog",
+            " && held.getTerm() == entry.getTerm()",
+            "",
+            "Logs differ|Lost entry|No majority"),
+    ANY_FOUNDER_LEADS_THE_FIRST_TERM(
+            "org/apache/ratis/server/impl/Candidacy",
+            "!server.getId().equals(state.getVotedFor())",
+            "false",
+            "Two leaders"),
+    VOTE_IS_SENT_BEFORE_ITS_SYNC(
+            "io/gq/raft/wal/GroupLogFiles",
+            "wal.appendNow(WalRecord.vote(group, content), member)",
+            "wal.append(List.of(WalRecord.vote(group, content)), member) != null",
+            "Lost vote|Two votes"),
+    LOST_END_OF_THE_WRITE_AHEAD_LOG_GOES_UNNOTICED(
+            "io/gq/raft/wal/WalEvidence", "content.damage().ifPresent(damage::add);", "", "Lost entry|Lost vote"),
+    WRITE_AHEAD_LOG_IS_NOT_SYNCED("io/gq/raft/wal/WalFile", "file.force();", "", "No majority"),
+    READ_IS_CONFIRMED_BY_A_MINORITY(
+            "io/gq/raft/leader/ReadRounds", "present > voters.size() / 2", "present > 0", "Stale read"),
+    NAME_OF_A_LOG_FILE_IS_NOT_SYNCED(
+            "io/gq/raft/wal/GroupLogFiles",
+            "files.syncDirectory(directory);\n            segments.write(",
+            "segments.write(",
+            "corrupt although its disk lost nothing|Lost entry");
+
+    private final String className;
+    private final String right;
+    private final String wrong;
+    final String symptom;
+
+    PlantedRaftFault(String className, String right, String wrong, String symptom) {
+        this.className = className;
+        this.right = right;
+        this.wrong = wrong;
+        this.symptom = symptom;
+    }
+
+    Mutation mutation() {
+        return Mutation.of("raft", className, right, wrong);
+    }
+}
