@@ -312,12 +312,14 @@ class TieredStorageTest {
     @Test
     void shouldDeleteTheObjectsOfExpiredRecordsAndOfADeletedTopic() {
         TopicInfo topic = evicted("expiring", 2_000);
-        int before = cluster.objects(topic).size();
 
         cluster.topics.alter("expiring", Map.of("retention_bytes", "500KB"));
-        await().atMost(PATIENCE).until(() -> cluster.objects(topic).size() < before / 2);
-        long start = cluster.topics.awaitReplicasEqual("expiring").get(0).get(0).getLogStartOffset();
-        assertThat(start).isBetween(1_000L, 1_600L);
+        // By offsets, because the number of extents depends on how closely the uploads have followed the producer.
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            long start = cluster.topics.awaitReplicasEqual("expiring").get(0).get(0).getLogStartOffset();
+            assertThat(start).isBetween(1_000L, 1_600L);
+            assertThat(cluster.objects(topic).get(0).getFileName().toString()).startsWith("%019d-".formatted(start));
+        });
 
         cluster.topics.delete("expiring");
         await().atMost(PATIENCE).until(() -> cluster.objects(topic).isEmpty());
