@@ -20,6 +20,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.slf4j.Logger;
@@ -182,6 +183,15 @@ final class GroupFiles {
             case CREATED -> files || registry.unstored(group).isPresent() ? Presence.PRESENT : Presence.GONE;
             case DELETING -> Presence.PRESENT;
         };
+    }
+
+    /** Registers the groups of which only the recorded end is left, so that they count as lost and are not founded again. */
+    void registerLost(Predicate<GroupId> awaitsRestore) throws IOException {
+        for (GroupId group : ends.logs()) {
+            if (registry.find(group).isEmpty() && !disk.exists(directory(group)) && !awaitsRestore.test(group)) {
+                registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, List.of()));
+            }
+        }
     }
 
     /** The groups that were created on this disk and not deleted. */

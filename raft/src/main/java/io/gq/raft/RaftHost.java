@@ -91,6 +91,7 @@ public final class RaftHost implements GroupHost {
         Distrust lostLog =
                 new Distrust(false, "the broker's write-ahead log or its record of the logs' ends was damaged");
         newGroups.resolveUnregistered(wal.isCorrupt() ? lostLog : null, wal::awaitsRestore);
+        files.registerLost(wal::awaitsRestore);
         this.distrusted = new DistrustedGroups(
                 files.disk(), files.registry(), files::directory, wal, config.storedEntryBytesMax());
         if (wal.isCorrupt()) {

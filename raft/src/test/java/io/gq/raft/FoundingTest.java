@@ -197,6 +197,19 @@ final class FoundingTest {
         assertThat(second.raft.presence(group)).isEqualTo(Presence.GONE);
     }
 
+    /** A founder that started again from nothing would vote for a candidate that lacks what it has acknowledged. */
+    @Test
+    void shouldNotRecreateAGroupWhoseRegistryEntryIsLostWithItsFiles() throws IOException {
+        foundAndWrite();
+        second.stop();
+        Directories.delete(DISK, second.home.resolve("raft/groups"));
+        Directories.delete(DISK, second.home.resolve("raft/registry"));
+
+        second.start();
+
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.GONE);
+    }
+
     @Test
     void shouldDistrustTheGroupIfTheWriteAheadLogIsLost() throws IOException {
         foundAndWrite();

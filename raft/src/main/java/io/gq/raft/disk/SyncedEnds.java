@@ -213,6 +213,14 @@ public final class SyncedEnds implements AutoCloseable {
         }
     }
 
+    /** Returns the groups whose own files have held entries. */
+    public synchronized List<GroupId> logs() {
+        return slots.stream()
+                .filter(slot -> slot.kind() == EndSlot.Kind.LOG)
+                .map(slot -> new GroupId(slot.id()))
+                .toList();
+    }
+
     /** Returns the synced length of each file of the write-ahead log. */
     public synchronized Map<UUID, Long> walFiles() {
         Map<UUID, Long> lengths = new HashMap<>();
