@@ -70,7 +70,7 @@ class EndpointsTest {
         topics.append("counted", 0, Topics.bytes("x"));
         FixtureBroker leader = topics.leader("counted", 0);
 
-        String scraped = leader.get("/metrics").orElseThrow().body();
+        String scraped = leader.metrics();
 
         List<String> metrics = found("`(gq_[a-z_]+)`");
         assertThat(metrics)

@@ -105,8 +105,7 @@ class FailoverTest {
     private static double elections(List<FixtureBroker> brokers) {
         return brokers.stream()
                 .mapToDouble(broker -> {
-                    Matcher found = ELECTIONS.matcher(
-                            broker.get("/metrics").orElseThrow().body());
+                    Matcher found = ELECTIONS.matcher(broker.metrics());
                     assertThat(found.find()).isTrue();
                     return Double.parseDouble(found.group(1));
                 })

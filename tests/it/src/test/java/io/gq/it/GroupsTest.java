@@ -221,7 +221,7 @@ class GroupsTest {
             assertCode(
                     ErrorCode.OFFSET_OUT_OF_RANGE, () -> client.groups().setOffsets("places", Map.of(partition, 9L)));
             assertThat(cluster.brokers())
-                    .extracting(broker -> broker.get("/metrics").orElseThrow().body())
+                    .extracting(broker -> broker.metrics())
                     .anySatisfy(page -> assertThat(page)
                             .containsPattern("gq_group_lag_records\\{.*group=\"places\".* 0\\.0")
                             .contains("gq_group_rebalances_total"));

@@ -106,10 +106,7 @@ class HalfMessagesTest {
         assertThat(admin("list-half-messages " + topic + " --group other -o json"))
                 .isEqualTo("[]\n");
         await().atMost(LONG)
-                .untilAsserted(() -> assertThat(topics.leader(topic, 0)
-                                .get("/metrics")
-                                .orElseThrow()
-                                .body())
+                .untilAsserted(() -> assertThat(topics.leader(topic, 0).metrics())
                         .containsPattern("gq_half_messages_dead\\{.*topic=\"half-dead\".*} 2")
                         .contains("gq_half_messages_oldest_age_seconds{", "event=\"dead_lettered\""));
         String resolve = "resolve-half-messages " + topic + " --group " + GROUP;

@@ -45,7 +45,7 @@ class MovesTest {
             await().atMost(LONG)
                     .until(() -> DataFiles.ofGroup(cluster.node(from).dataDir(), group)
                             .isEmpty());
-            assertThat(cluster.node(from).get("/metrics").orElseThrow().body())
+            assertThat(cluster.node(from).metrics())
                     .containsPattern("gq_move_sent_bytes_total\\S* [1-9]")
                     .contains("gq_replica_moves{");
 

@@ -9,7 +9,6 @@ import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
 import io.gq.proto.v1.TransferLeaderRequest;
 import java.time.Duration;
-import java.util.Optional;
 
 /** Runs {@code gq-admin} and reads metrics on a cluster that has the topic "logs". */
 record Operator(ClusterFixture cluster) {
@@ -34,12 +33,9 @@ record Operator(ClusterFixture cluster) {
     }
 
     double metric(int node, String name) {
-        String scrape = await().pollDelay(Duration.ZERO)
-                .atMost(PATIENCE)
-                .until(() -> cluster.node(node).get("/metrics"), Optional::isPresent)
-                .orElseThrow()
-                .body();
-        return scrape.lines()
+        return cluster.node(node)
+                .metrics()
+                .lines()
                 .filter(line -> line.startsWith(name + "{"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .reduce(Double::sum)

@@ -292,9 +292,7 @@ class QuotasTest {
     }
 
     private static double sum(FixtureBroker broker, String metric, String... labelValues) {
-        return broker.get("/metrics")
-                .orElseThrow()
-                .body()
+        return broker.metrics()
                 .lines()
                 .filter(line -> line.startsWith(metric + "{")
                         && Stream.of(labelValues).allMatch(value -> line.contains('"' + value + '"')))

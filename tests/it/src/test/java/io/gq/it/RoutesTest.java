@@ -200,7 +200,7 @@ class RoutesTest {
 
     private static double metric(String name, String route) {
         return cluster.brokers().stream()
-                .flatMap(broker -> broker.get("/metrics").orElseThrow().body().lines())
+                .flatMap(broker -> broker.metrics().lines())
                 .filter(line -> line.startsWith(name + "{") && line.contains("route=\"" + route + "\""))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();

@@ -129,8 +129,7 @@ class ScalingTest {
                 if (node == 1) {
                     admin("drain", "1");
                     assertThat(admin("list-brokers")).containsPattern("1 +DRAINED +yes +no +0");
-                    assertThat(cluster.node(2).get("/metrics").orElseThrow().body())
-                            .containsPattern("gq_broker_draining.broker=.1.* 1");
+                    assertThat(cluster.node(2).metrics()).containsPattern("gq_broker_draining.broker=.1.* 1");
                 } else if (node == 2) {
                     old.kill();
                 }

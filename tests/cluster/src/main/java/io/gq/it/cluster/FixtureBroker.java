@@ -318,6 +318,16 @@ public final class FixtureBroker implements AutoCloseable {
         }
     }
 
+    /** The page of metrics of a running broker. A busy machine can delay an answer beyond the limit of {@link #get}. */
+    public String metrics() {
+        return await("the metrics of broker " + node)
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> get("/metrics"), Optional::isPresent)
+                .orElseThrow()
+                .body();
+    }
+
     /** The value of the first sample whose line begins with {@code sample}; empty where there is none. */
     public Optional<Double> metric(String sample) {
         return get("/metrics")
