@@ -26,9 +26,13 @@ final class BrokerLogs extends TurboFilter implements AutoCloseable {
             "(NullPointer|IllegalState|IllegalArgument|IndexOutOfBounds|NoSuchElement|ClassCast|ConcurrentModification|Arithmetic"
                     + "|UnsupportedOperation|BufferUnderflow|BufferOverflow)Exception|AssertionError|StackOverflowError|OutOfMemoryError");
 
-    /** The interfaces of Ratis allow no other exception for a group that is closing, or that cannot store its vote and is about to. */
-    private static final Pattern CLOSING = Pattern.compile(
-            "IllegalStateException: (the Raft log is closed|the group is closing|\\S+ cannot store its vote)");
+    /**
+     * Ratis has no other exception for a group that is closing, or that cannot store its vote and is about to. With the last one it rejects a
+     * new leader's snapshot notice until the copy from the former leader has been broken off.
+     */
+    private static final Pattern EXPECTED =
+            Pattern.compile("IllegalStateException: (the Raft log is closed|the group is closing"
+                    + "|\\S+ cannot store its vote|inProgressInstallSnapshotRequest: \\d+ is not eligible)");
 
     private static final Pattern FIELDS = Pattern.compile(" \\w+=.*");
 
@@ -82,7 +86,7 @@ final class BrokerLogs extends TurboFilter implements AutoCloseable {
         world.trace().reached(state);
         if (level.isGreaterOrEqual(Level.WARN)
                 && DEFECT.matcher(line.get()).find()
-                && !CLOSING.matcher(line.get()).find()) {
+                && !EXPECTED.matcher(line.get()).find()) {
             world.fail(new AssertionError(source + " logged a defect: " + line.get(), cause));
         }
     }

@@ -73,7 +73,7 @@ enum PlantedFault {
             "false",
             "backups",
             "bit-rot",
-            "Capture|BackupWorkload|tiering failed.*baseOffset");
+            "Capture|BackupWorkload|tiering failed.*baseOffset|The store and the catalogues differ");
 
     private final String module;
     private final String className;

@@ -88,7 +88,9 @@ final class ReplicaWatch {
             checkCommit(term == NO_TERM ? ledTerm : term);
         }
         ledTerm = term;
-        members = replica.getRaftConf();
+        if (term != NO_TERM) {
+            members = replica.getRaftConf();
+        }
         return open;
     }
 
