@@ -57,14 +57,18 @@ public final class DistrustedGroups implements GroupTrust {
     @Override
     public Set<GroupId> addAll(Distrust why) {
         try {
-            for (Map.Entry<GroupId, GroupRegistry.Entry> known : registry.all().entrySet()) {
-                if (known.getValue().state() == GroupRegistry.State.CREATED && registry.distrust(known.getKey(), why)) {
-                    marked.add(known.getKey());
-                }
-            }
+            markAll(why);
             return groups();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    void markAll(Distrust why) throws IOException {
+        for (Map.Entry<GroupId, GroupRegistry.Entry> known : registry.all().entrySet()) {
+            if (known.getValue().state() == GroupRegistry.State.CREATED && registry.distrust(known.getKey(), why)) {
+                marked.add(known.getKey());
+            }
         }
     }
 

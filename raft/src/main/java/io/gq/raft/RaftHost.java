@@ -95,7 +95,7 @@ public final class RaftHost implements GroupHost {
         this.distrusted = new DistrustedGroups(
                 files.disk(), files.registry(), files::directory, wal, config.storedEntryBytesMax());
         if (wal.isCorrupt()) {
-            distrusted.addAll(lostLog);
+            distrusted.markAll(lostLog);
         }
         wal.reclaim();
         this.groups = new OpenGroups(node, config, environment, io, files, wal, leaderContacts);
