@@ -115,6 +115,9 @@ final class ReplicaKeeper {
         if (host.presence(group.id) != Presence.NONE) {
             group.departed.add(self);
             if (!group.deleted) {
+                if (host.presence(group.id) == Presence.PRESENT) {
+                    openFiles(); // the group may need its vote until it is dismissed
+                }
                 host.group(group.id)
                         .filter(replica -> replica.leadership().ready())
                         .ifPresent(replica -> {
