@@ -43,7 +43,14 @@ public interface StorageFiles {
 
     boolean exists(Path path);
 
-    boolean isDirectory(Path path);
+    default boolean isDirectory(Path path) {
+        try {
+            list(path);
+            return exists(path);
+        } catch (IOException e) {
+            return false;
+        }
+    }
 
     /** When the file was last written, by the wall clock of this machine as it was then, or as whoever copied the file says. */
     long modifiedMs(Path path) throws IOException;
@@ -55,14 +62,18 @@ public interface StorageFiles {
     void createDirectories(Path directory) throws IOException;
 
     /** Makes a directory unless it exists. Its parent must exist. Durable after {@link #syncDirectory} of the parent. */
-    void createDirectory(Path directory) throws IOException;
+    default void createDirectory(Path directory) throws IOException {
+        createDirectories(directory);
+    }
 
     /**
      * Gives a file a second name, which must not exist. Durable after {@link #syncDirectory}.
      *
      * @throws UnsupportedOperationException if the file system has no hard links
      */
-    void link(Path file, Path name) throws IOException;
+    default void link(Path file, Path name) throws IOException {
+        throw new UnsupportedOperationException("hard links");
+    }
 
     /** Deletes a file or an empty directory; does nothing where it does not exist. */
     void delete(Path path) throws IOException;
