@@ -36,6 +36,7 @@ import org.apache.ratis.util.TimeDuration;
  *     synced in any case
  * @param headerBytesMax the largest command: an entry without the payload that lies beside the log.
  * @param commitDelay how long a leader waits for an append to carry a commit before it notifies a follower that has no readers
+ * @param writeAheadFileBytes the size at which the write-ahead log starts a new file
  */
 public record RaftConfig(
         Duration electionTimeoutMin,
@@ -54,7 +55,8 @@ public record RaftConfig(
         boolean commitEntries,
         boolean syncedLog,
         int headerBytesMax,
-        Duration commitDelay) {
+        Duration commitDelay,
+        int writeAheadFileBytes) {
 
     private static final int ENTRY_MARGIN_BYTES = 64 << 10;
     private static final int STANDARD_ENTRY_BYTES = BatchLimit.STANDARD.entryBytesMax();
@@ -78,6 +80,7 @@ public record RaftConfig(
         atLeast("stagingGapEntries", stagingGapEntries, 1);
         atLeast("headerBytesMax", headerBytesMax, 1024);
         atLeast("commitDelayMs", commitDelay.toMillis(), 1);
+        atLeast("writeAheadFileBytes", writeAheadFileBytes, 1024);
     }
 
     /** Defaults for the server of the partitions. */
@@ -99,7 +102,8 @@ public record RaftConfig(
                 false,
                 true,
                 256 << 10,
-                Duration.ofMillis(100));
+                Duration.ofMillis(100),
+                32 << 20);
     }
 
     /** Defaults for the server of the controller group. */
@@ -144,6 +148,10 @@ public record RaftConfig(
             draft.checkpointEntries = newCheckpointEntries;
             draft.laggingEntriesMax = newLaggingEntriesMax;
         });
+    }
+
+    public RaftConfig withWriteAheadFileBytes(int bytes) {
+        return copy(draft -> draft.writeAheadFileBytes = bytes);
     }
 
     /** How long calls between members, and the catching up of a new one, may take. */
@@ -251,7 +259,8 @@ public record RaftConfig(
                 draft.commitEntries,
                 draft.syncedLog,
                 draft.headerBytesMax,
-                draft.commitDelay);
+                draft.commitDelay,
+                draft.writeAheadFileBytes);
     }
 
     /** The components of a copy, which start with the values of the original. */
@@ -272,5 +281,6 @@ public record RaftConfig(
         boolean syncedLog = syncedLog();
         int headerBytesMax = headerBytesMax();
         Duration commitDelay = commitDelay();
+        int writeAheadFileBytes = writeAheadFileBytes();
     }
 }

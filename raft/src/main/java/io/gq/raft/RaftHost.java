@@ -62,8 +62,6 @@ public final class RaftHost implements GroupHost {
 
     static final String WAL_DIRECTORY = "wal";
 
-    private static final long WAL_FILE_BYTES = 32 << 20;
-
     private final RaftNode node;
     private final RaftConfig config;
     private final RaftEnvironment environment;
@@ -126,7 +124,7 @@ public final class RaftHost implements GroupHost {
                 newGroups,
                 ends,
                 shared ? environment.features() : () -> Feature.LEVEL_FIRST,
-                WAL_FILE_BYTES,
+                config.writeAheadFileBytes(),
                 environment.nanoClock(),
                 environment.scheduler(),
                 io::afterRound,
