@@ -13,7 +13,7 @@ enum PlantedRaftFault {
             "io/gq/raft/log/GroupLog",
             " && held.getTerm() == entry.getTerm()",
             "",
-            "Logs differ|Lost entry|No majority"),
+            "Logs differ|Lost entry|No majority|Early acknowledgement"),
     ANY_FOUNDER_LEADS_THE_FIRST_TERM(
             "org/apache/ratis/server/impl/Candidacy",
             "!server.getId().equals(state.getVotedFor())",
@@ -26,9 +26,17 @@ enum PlantedRaftFault {
             "Lost vote|Two votes"),
     LOST_END_OF_THE_WRITE_AHEAD_LOG_GOES_UNNOTICED(
             "io/gq/raft/wal/WalEvidence", "content.damage().ifPresent(damage::add);", "", "Lost entry|Lost vote"),
-    WRITE_AHEAD_LOG_IS_NOT_SYNCED("io/gq/raft/wal/WalFile", "file.force();", "", "No majority"),
+    WRITE_AHEAD_LOG_IS_NOT_SYNCED("io/gq/raft/wal/WalFile", "file.force();", "", "No majority|Early acknowledgement"),
     READ_IS_CONFIRMED_BY_A_MINORITY(
-            "io/gq/raft/leader/ReadRounds", "present > voters.size() / 2", "present > 0", "Stale read"),
+            "io/gq/raft/leader/ReadRounds",
+            "present > voters.size() / 2",
+            "present > 0",
+            "Stale read|Unconfirmed read"),
+    READ_IS_CONFIRMED_BY_AN_ANSWER_TO_AN_EARLIER_APPEND(
+            "io/gq/raft/leader/ReadRounds",
+            ">= round.firstCallIds.get(peer)",
+            ">= round.firstCallIds.get(peer) - 1",
+            "Unconfirmed read"),
     NAME_OF_A_LOG_FILE_IS_NOT_SYNCED(
             "io/gq/raft/wal/GroupLogFiles",
             "files.syncDirectory(directory);\n            segments.write(",

@@ -3,11 +3,15 @@ package io.gq.simulation.ledger;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.replication.Outcome;
+import io.gq.raft.GroupReplica;
 import io.gq.simulation.machine.SyncedMarks;
 import io.gq.simulation.world.Draw;
 import io.gq.simulation.world.SimulatedProcess;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
@@ -21,6 +25,12 @@ final class LedgerClients {
     /** One that is larger than 128 KB bypasses the write-ahead log. */
     private static final int LARGE_ONE_IN = 400;
 
+    /** The term that a server leads, and the number of its voters. */
+    private record Office(long term, int voters) {}
+
+    private record Target(LedgerGroup group, LedgerServer leader) {}
+
+    private final Map<Target, CompletableFuture<?>> lastWrites = new HashMap<>();
     private final LedgerCluster cluster;
     private final SimulatedProcess process;
     private final RandomGenerator random;
@@ -56,10 +66,19 @@ final class LedgerClients {
             return;
         }
         cluster.leader(group).ifPresent(leader -> {
-            for (int left = Draw.oneIn(random, 8) ? Draw.between(random, 2, 8) : 1; left > 0; left--) {
-                var unused = write(group, leader);
+            for (int left = burst(new Target(group, leader)); left > 0; left--) {
+                lastWrites.put(new Target(group, leader), write(group, leader));
             }
         });
+    }
+
+    /** Writes pile up on a leader that does not answer, so that a replaced one returns with a long tail that is not committed. */
+    private int burst(Target target) {
+        CompletableFuture<?> last = lastWrites.get(target);
+        if (last != null && !last.isDone() && Draw.oneIn(random, 4)) {
+            return Draw.between(random, 10, 60);
+        }
+        return Draw.oneIn(random, 8) ? Draw.between(random, 2, 8) : 1;
     }
 
     CompletableFuture<Outcome> write(LedgerGroup group, LedgerServer leader) {
@@ -80,11 +99,29 @@ final class LedgerClients {
 
     CompletableFuture<Void> read(LedgerGroup group, LedgerServer server) {
         long required = group.observedIndex();
-        return server.call(
-                        group,
-                        replica -> replica.readBarrier(LedgerCluster.TIMEOUT)
-                                .thenApply(passed -> replica.machine().applied().index()))
+        return server.call(group, replica -> readIndex(group, server, replica))
                 .thenAccept(index -> group.read(server.node(), required, index));
+    }
+
+    private CompletableFuture<Long> readIndex(LedgerGroup group, LedgerServer server, GroupReplica replica) {
+        long began = cluster.world.nowNanos();
+        Optional<Office> before = office(group, server);
+        return replica.readBarrier(LedgerCluster.TIMEOUT).thenApply(passed -> {
+            if (before.isPresent() && before.equals(office(group, server))) {
+                cluster.machines.invariants().leaderRead(group.id, before.get().voters(), began);
+            }
+            return replica.machine().applied().index();
+        });
+    }
+
+    private static Optional<Office> office(LedgerGroup group, LedgerServer server) {
+        if (!server.leads(group)) {
+            return Optional.empty();
+        }
+        return server.inspect(
+                group,
+                replica -> new Office(
+                        replica.leadership().term(), replica.members().voters().size()));
     }
 
     private ErrorCode code(Throwable failure) {

@@ -24,6 +24,9 @@ final class LedgerGroup {
     /** Founders that have deleted their replicas, and must not found the group again. */
     final Set<PeerId> departed = new HashSet<>();
 
+    /** Nodes that the leader may still list, even if they have lost their disks. */
+    final Set<NodeId> leaving = new HashSet<>();
+
     boolean deleted;
 
     private final World world;

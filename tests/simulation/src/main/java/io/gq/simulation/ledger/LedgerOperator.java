@@ -44,14 +44,16 @@ final class LedgerOperator {
     private void act(LedgerGroup group, LedgerServer server) {
         NodeId node = server.node();
         int choice = random.nextInt(20);
-        if (choice < 5) {
-            on(group, server, "campaigns", replica -> CompletableFuture.completedFuture(replica.startElection()));
+        if (choice < 3) {
+            campaign(group, server);
+        } else if (choice < 5) {
+            contest(group);
         } else if (choice < 8) {
             onLeader(group, "hands over to " + node, leader -> leader.transferLeadership(node, TIMEOUT));
         } else if (choice < 9) {
             onLeader(group, "steps down", leader -> leader.stepDown(TIMEOUT));
         } else if (choice < 11) {
-            on(group, server, "takes a checkpoint", replica -> replica.checkpoint(TIMEOUT));
+            checkpoint(group, server);
         } else if (choice < 12) {
             onLeader(group, "expects readers on " + node, leader -> {
                 leader.expectReaders(node, Duration.ofSeconds(3));
@@ -66,9 +68,29 @@ final class LedgerOperator {
         }
     }
 
+    /** Some replicas campaign in the same term, while the others move their terms and votes from the write-ahead log to their files. */
+    private void contest(LedgerGroup group) {
+        for (LedgerServer server : cluster.servers) {
+            if (random.nextBoolean()) {
+                process.after(Draw.millis(random, 0, 2), () -> campaign(group, server));
+            } else {
+                process.after(Draw.millis(random, 0, 20), () -> checkpoint(group, server));
+            }
+        }
+    }
+
+    private void checkpoint(LedgerGroup group, LedgerServer server) {
+        on(group, server, "takes a checkpoint", replica -> replica.checkpoint(TIMEOUT));
+    }
+
+    private void campaign(LedgerGroup group, LedgerServer server) {
+        on(group, server, "campaigns", replica -> CompletableFuture.completedFuture(replica.startElection()));
+    }
+
     /** A voter leaves only a group that has all of its voters. One more could be damaged meanwhile, and the rest must remain a majority. */
     private void move(LedgerGroup group, NodeId node) {
         if (group.learners.remove(node)) {
+            group.leaving.add(node);
             onLeader(group, "dismisses the learner " + node, leader -> leader.dismiss(node, TIMEOUT));
         } else if (!group.voters.contains(node)) {
             if (cluster.server(node).replica(group).isEmpty()) {
@@ -78,6 +100,7 @@ final class LedgerOperator {
             }
         } else if (group.voters.size() > VOTERS_MIN && cluster.isSettled(group)) {
             group.voters.remove(node);
+            group.leaving.add(node);
             cluster.note(group.id, "loses the voter " + node);
             List<NodeId> remaining = List.copyOf(group.voters);
             onLeader(group, "retires " + node, leader -> leader.retire(node, remaining, () -> {}, TIMEOUT));

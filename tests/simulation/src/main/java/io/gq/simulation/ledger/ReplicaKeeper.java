@@ -42,7 +42,10 @@ final class ReplicaKeeper {
 
     void reconcile() {
         boolean wanted = group.belongsOn(self.node());
-        if (working || (wanted ? member && host.group(group.id).isPresent() : gone)) {
+        if (working
+                || (wanted
+                        ? member && host.group(group.id).isPresent()
+                        : gone && !group.leaving.contains(self.node()))) {
             return;
         }
         working = true;
@@ -112,7 +115,7 @@ final class ReplicaKeeper {
     }
 
     private void leave() {
-        if (host.presence(group.id) != Presence.NONE) {
+        if (host.presence(group.id) != Presence.NONE || group.leaving.contains(self.node())) {
             group.departed.add(self);
             if (!group.deleted) {
                 if (host.presence(group.id) == Presence.PRESENT) {
@@ -126,6 +129,7 @@ final class ReplicaKeeper {
                         });
                 dismiss();
             }
+            group.leaving.remove(self.node());
             host.delete(group.id, server);
         }
     }

@@ -3,8 +3,9 @@ package io.gq.simulation.machine;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
 import io.gq.raft.transport.IoThreads;
-import io.gq.raft.transport.VoteTap;
+import io.gq.raft.transport.PromiseTap;
 import io.gq.simulation.network.Host;
 import io.gq.simulation.network.Network;
 import io.gq.simulation.raft.RaftInvariants;
@@ -29,7 +30,7 @@ public final class Machines {
     public Machines(World world, int count) {
         this.world = world;
         this.network = new Network(world);
-        this.sockets = new Sockets(network, () -> new VoteTap(this::voted));
+        this.sockets = new Sockets(network, () -> new PromiseTap(new Promises()));
         this.invariants = new RaftInvariants(world, this::mayHold);
         for (int node = 1; node <= count; node++) {
             machines.add(new Machine(world, new NodeId(node), network.host(address(node))));
@@ -40,9 +41,18 @@ public final class Machines {
         return "127.0.1." + node;
     }
 
-    private void voted(GroupId group, long term, PeerId voter, PeerId candidate) {
-        invariants.voted(group, term, voter, candidate);
-        get(voter.node()).voteSent();
+    private final class Promises implements PromiseTap.Listener {
+
+        @Override
+        public void voted(GroupId group, long term, PeerId voter, PeerId candidate) {
+            invariants.voted(group, term, voter, candidate);
+            get(voter.node()).voteSent();
+        }
+
+        @Override
+        public void acknowledged(GroupId group, PeerId follower, LogPosition last) {
+            invariants.acknowledged(group, follower, last);
+        }
     }
 
     private boolean mayHold(PeerId peer, ByteString command) {

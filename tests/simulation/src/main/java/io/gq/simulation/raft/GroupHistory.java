@@ -20,12 +20,16 @@ final class GroupHistory {
     static final class Promises {
         final NavigableMap<Long, PeerId> votes = new TreeMap<>();
         LogPosition flushed = LogPosition.NONE;
+
+        /** Acknowledged since the replica was last checked. */
+        final List<LoggedEntry> acknowledged = new ArrayList<>();
     }
 
     private final World world;
     private final GroupId group;
     private final Map<Long, PeerId> leaders = new HashMap<>();
     private final Map<PeerId, Promises> promises = new HashMap<>();
+    private final Map<PeerId, Long> lastAnswerNanos = new HashMap<>();
     private final Map<LogPosition, LoggedEntry> entries = new HashMap<>();
     private final List<LoggedEntry> committed = new ArrayList<>();
     private final NavigableMap<Long, LoggedEntry> lastCommittedByTerm = new TreeMap<>();
@@ -57,6 +61,25 @@ final class GroupHistory {
         PeerId earlier = promisesOf(voter).votes.put(term, candidate);
         if (earlier != null && !earlier.equals(candidate)) {
             violated("Two votes", voter + " voted for " + earlier + " and for " + candidate + " in term " + term);
+        }
+    }
+
+    void acknowledged(PeerId follower, LogPosition last) {
+        lastAnswerNanos.put(follower, world.nowNanos());
+        if (!last.equals(LogPosition.NONE)) {
+            promisesOf(follower).acknowledged.add(entries.computeIfAbsent(last, LoggedEntry::new));
+        }
+    }
+
+    void checkConfirmed(int voters, long sinceNanos) {
+        long answers = lastAnswerNanos.values().stream()
+                .filter(nanos -> nanos >= sinceNanos)
+                .count();
+        if (answers < voters / 2) {
+            violated(
+                    "Unconfirmed read",
+                    "a leader of " + voters + " voters served a read, although " + answers
+                            + " followers had answered it since the read began");
         }
     }
 

@@ -2,6 +2,7 @@ package io.gq.simulation.raft;
 
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
 import io.gq.raft.HostProbe;
 import io.gq.raft.RaftHost;
 import io.gq.simulation.world.SimulatedProcess;
@@ -56,6 +57,16 @@ public final class RaftInvariants {
                         "broker " + voter.node(),
                         () -> "votes for " + candidate.node() + " in term " + term + " group=" + group);
         history(group).voted(term, voter, candidate);
+    }
+
+    /** @param last entry of the append, or {@link LogPosition#NONE} for a heartbeat */
+    public void acknowledged(GroupId group, PeerId follower, LogPosition last) {
+        history(group).acknowledged(follower, last);
+    }
+
+    /** A leader of that many voters has just served a read. Only what its followers said since the read began proves that it still leads. */
+    public void leaderRead(GroupId group, int voters, long beganNanos) {
+        history(group).checkConfirmed(voters, beganNanos);
     }
 
     private GroupHistory history(GroupId group) {

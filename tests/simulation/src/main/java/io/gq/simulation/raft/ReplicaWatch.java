@@ -79,6 +79,7 @@ final class ReplicaWatch {
             readLog();
         }
         readFlushIndex();
+        checkAcknowledged();
         long term = replica.getInfo().isLeader() ? replica.getInfo().getCurrentTerm() : NO_TERM;
         if (term != NO_TERM && term != ledTerm) {
             checkElection(term);
@@ -174,6 +175,20 @@ final class ReplicaWatch {
         history.promisesOf(self).flushed = last == null ? LogPosition.NONE : last.position;
     }
 
+    private void checkAcknowledged() {
+        List<LoggedEntry> acknowledged = history.promisesOf(self).acknowledged;
+        for (LoggedEntry entry : acknowledged) {
+            if (!isDurable(entry, self)) {
+                history.violated("Early acknowledgement", self + " acknowledged " + entry + " before it was durable");
+            }
+        }
+        acknowledged.clear();
+    }
+
+    private boolean isDurable(LoggedEntry entry, PeerId peer) {
+        return entry.flushedBy.contains(peer) && (entry.command == null || disks.mayHold(peer, entry.command));
+    }
+
     private void checkElection(long term) {
         LoggedEntry required = history.elected(term, self);
         if (required != null && !holds(required.position)) {
@@ -207,8 +222,7 @@ final class ReplicaWatch {
 
     /** The members may have changed in this event, before the commit or after it. */
     private void checkMajority(LoggedEntry entry) {
-        Predicate<PeerId> durable =
-                peer -> entry.flushedBy.contains(peer) && (entry.command == null || disks.mayHold(peer, entry.command));
+        Predicate<PeerId> durable = peer -> isDurable(entry, peer);
         if (!isMajority(members, durable) && !isMajority(replica.getRaftConf(), durable)) {
             history.violated(
                     "No majority",

@@ -1,0 +1,119 @@
+package io.gq.raft.transport;
+
+import io.gq.core.GroupId;
+import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
+import io.gq.simulation.sockets.Sockets;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/** Reads the votes and the acknowledgements off one connection. Each binds its replica from the moment at which it is sent. */
+public final class PromiseTap implements Sockets.Wiretap {
+
+    /** Hears of each promise as it is sent. */
+    public interface Listener {
+
+        /** A request for votes is the candidate's vote for itself. */
+        void voted(GroupId group, long term, PeerId voter, PeerId candidate);
+
+        /** @param last entry of the append, or {@link LogPosition#NONE} for a heartbeat */
+        void acknowledged(GroupId group, PeerId follower, LogPosition last);
+    }
+
+    private final Listener listener;
+    private final Map<Long, RequestVoteRequestProto> votes = new HashMap<>();
+    private final Map<Long, LogPosition> appends = new HashMap<>();
+
+    private final FrameReader requests = new FrameReader() {
+        @Override
+        void onFrame(byte kind, long call, byte[] body) throws IOException {
+            if (kind == Frame.APPEND) {
+                appends.put(call, lastEntry(AppendEntriesRequestProto.parseFrom(body)));
+            } else if (kind == Frame.VOTE) {
+                RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(body);
+                if (!request.getPreVote()) {
+                    votes.put(call, request);
+                    reportVote(request, request.getServerRequest().getRequestorId());
+                }
+            }
+        }
+    };
+
+    private final FrameReader responses = new FrameReader() {
+        @Override
+        void onFrame(byte kind, long call, byte[] body) throws IOException {
+            RequestVoteRequestProto vote = votes.remove(call);
+            LogPosition last = appends.remove(call);
+            if (kind != Frame.ANSWER) {
+                return;
+            }
+            if (last != null) {
+                RaftRpcReplyProto reply =
+                        AppendEntriesReplyProto.parseFrom(body).getServerReply();
+                if (reply.getSuccess()) {
+                    listener.acknowledged(group(reply.getRaftGroupId()), peer(reply.getReplyId()), last);
+                }
+            } else if (vote != null
+                    && RequestVoteReplyProto.parseFrom(body).getServerReply().getSuccess()) {
+                reportVote(vote, vote.getServerRequest().getReplyId());
+            }
+        }
+    };
+
+    public PromiseTap(Listener listener) {
+        this.listener = listener;
+    }
+
+    private static LogPosition lastEntry(AppendEntriesRequestProto request) {
+        if (request.getEntriesCount() == 0) {
+            return LogPosition.NONE;
+        }
+        LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
+        return new LogPosition(last.getTerm(), last.getIndex());
+    }
+
+    private void reportVote(RequestVoteRequestProto request, ByteString voter) {
+        RaftRpcRequestProto header = request.getServerRequest();
+        listener.voted(
+                group(header.getRaftGroupId()), request.getCandidateTerm(), peer(voter), peer(header.getRequestorId()));
+    }
+
+    private static GroupId group(RaftGroupIdProto id) {
+        return new GroupId(RaftGroupId.valueOf(id.getId()).getUuid());
+    }
+
+    private static PeerId peer(ByteString id) {
+        return PeerId.parse(id.toStringUtf8());
+    }
+
+    @Override
+    public void fromClient(byte[] bytes) {
+        read(requests, bytes);
+    }
+
+    @Override
+    public void fromServer(byte[] bytes) {
+        read(responses, bytes);
+    }
+
+    private static void read(FrameReader reader, byte[] bytes) {
+        try {
+            reader.channelRead(null, Unpooled.wrappedBuffer(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
