@@ -316,7 +316,8 @@ class TieredStorageTest {
         cluster.topics.alter("expiring", Map.of("retention_bytes", "500KB"));
         // By offsets, because the number of extents depends on how closely the uploads have followed the producer.
         await().atMost(PATIENCE).untilAsserted(() -> {
-            long start = cluster.topics.awaitReplicasEqual("expiring").get(0).get(0).getLogStartOffset();
+            long start =
+                    cluster.topics.awaitReplicasEqual("expiring").get(0).get(0).getLogStartOffset();
             assertThat(start).isBetween(1_000L, 1_600L);
             assertThat(cluster.objects(topic).get(0).getFileName().toString()).startsWith("%019d-".formatted(start));
         });
