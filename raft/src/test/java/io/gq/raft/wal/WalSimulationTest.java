@@ -119,9 +119,18 @@ final class WalSimulationTest {
                 }
             }
             if (!tasks.isEmpty() && seeds.oneIn(3)) {
-                tasks.remove(seeds.random().nextInt(tasks.size())).run();
+                runUntilPowerLoss(tasks.remove(seeds.random().nextInt(tasks.size())));
             } else {
                 seeds.pick(groups).step();
+            }
+        }
+
+        /** A disk without power also fails the calls that declare no exception. */
+        private static void runUntilPowerLoss(Runnable task) {
+            try {
+                task.run();
+            } catch (UncheckedIOException e) {
+                assertThat(e).hasCauseInstanceOf(PowerLostException.class);
             }
         }
     }
