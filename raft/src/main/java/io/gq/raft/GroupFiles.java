@@ -188,9 +188,16 @@ final class GroupFiles {
     /** Registers the groups of which only the recorded end is left, so that they count as lost and are not founded again. */
     void registerLost(Predicate<GroupId> awaitsRestore) throws IOException {
         for (GroupId group : ends.logs()) {
-            if (registry.find(group).isEmpty() && !disk.exists(directory(group)) && !awaitsRestore.test(group)) {
-                registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, List.of()));
+            if (!awaitsRestore.test(group)) {
+                registerIfUnknown(group);
             }
+        }
+    }
+
+    /** A group that has neither a registry entry nor a directory counts as lost from now on. */
+    void registerIfUnknown(GroupId group) throws IOException {
+        if (registry.find(group).isEmpty() && !disk.exists(directory(group))) {
+            registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, List.of()));
         }
     }
 

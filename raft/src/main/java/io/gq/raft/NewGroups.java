@@ -1,5 +1,7 @@
 package io.gq.raft;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
@@ -36,6 +38,21 @@ final class NewGroups implements GroupCreations {
 
     Path payloadDirectory(GroupId group) {
         return payloadRoot.resolve(group.toString());
+    }
+
+    /**
+     * Keeps a group from being founded again if its machine's files are all that is left of it. This cannot be done at startup, because the
+     * servers of a broker share that directory.
+     */
+    void registerIfLost(GroupId group) {
+        Path payloads = payloadDirectory(group);
+        try {
+            if (disk.isDirectory(payloads) && Directories.holdsFiles(disk, payloads)) {
+                files.registerIfUnknown(group);
+            }
+        } catch (IOException e) {
+            throw new BrokerException(ErrorCode.STORAGE_ERROR, "group: " + group + ": " + e.getMessage(), e);
+        }
     }
 
     /** Creates only empty directories, and syncs nothing. */

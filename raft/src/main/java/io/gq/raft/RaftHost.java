@@ -213,6 +213,9 @@ public final class RaftHost implements GroupHost {
 
     @Override
     public RatisGroup found(GroupId group, List<PeerId> founders, StateMachineFactory factory) {
+        if (!wal.awaitsRestore(group)) {
+            newGroups.registerIfLost(group);
+        }
         if (node.kind() == RaftHostKind.CONTROLLER
                 || !environment.features().has(Feature.JOURNALED_CREATION)
                 || !founders.contains(node.self())

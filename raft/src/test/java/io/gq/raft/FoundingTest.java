@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups that are created through the write-ahead log, and led without an election. No election timeout ever expires. */
 @Tag("slow")
@@ -207,6 +209,25 @@ final class FoundingTest {
 
         second.start();
 
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.GONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SyncedEnds.NAME, RaftHost.WAL_DIRECTORY})
+    void shouldNotRecreateAGroupOfWhichOnlyTheMachinesFilesAreLeft(String witness) throws IOException {
+        foundAndWrite();
+        first.propose(group, "+b", new byte[10]);
+        cluster.awaitWords(group, List.of("a", "+b"));
+        crash(second);
+        Path raft = second.home.resolve("raft");
+        Directories.delete(DISK, second.groupDirectory(group));
+        Directories.delete(DISK, raft.resolve("registry"));
+        Directories.delete(DISK, raft.resolve(RaftHost.WAL_DIRECTORY));
+        Directories.delete(DISK, raft.resolve(witness));
+        second.start();
+
+        assertThatThrownBy(() -> second.raft.found(group, cluster.peers(), second))
+                .hasMessageContaining("its files are gone");
         assertThat(second.raft.presence(group)).isEqualTo(Presence.GONE);
     }
 
