@@ -13,9 +13,7 @@ import io.gq.core.replication.StateMachine;
 import io.gq.raft.PayloadExamination;
 import io.gq.raft.StateMachineFactory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.function.Consumer;
 
 /** The one controller group's machine and its checkpoint file. */
@@ -48,8 +46,8 @@ public record ControllerMachines(Path directory, StorageFiles files, Consumer<Cl
 
     @Override
     public void setAside(GroupId group, Path target) throws IOException {
-        if (Files.exists(directory)) {
-            Files.move(directory, target.resolve("machine"), StandardCopyOption.ATOMIC_MOVE);
+        if (files.exists(directory)) {
+            files.rename(directory, target.resolve("machine"));
         }
     }
 }

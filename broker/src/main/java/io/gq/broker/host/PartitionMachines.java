@@ -40,9 +40,7 @@ import io.gq.raft.GroupReplica;
 import io.gq.raft.PayloadExamination;
 import io.gq.raft.StateMachineFactory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.InstantSource;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -146,8 +144,8 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
     @Override
     public void setAside(GroupId group, Path target) throws IOException {
         Path own = directory.resolve(group.toString());
-        if (Files.exists(own)) {
-            Files.move(own, target.resolve("segments"), StandardCopyOption.ATOMIC_MOVE);
+        if (files.exists(own)) {
+            files.rename(own, target.resolve("segments"));
             files.syncDirectory(directory);
         }
         store.deleteGroup(group);
