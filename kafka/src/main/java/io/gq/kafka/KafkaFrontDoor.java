@@ -22,11 +22,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
@@ -59,20 +56,20 @@ public final class KafkaFrontDoor implements FrontDoor {
     private final KafkaEnvironment env;
     private final List<KafkaListener> listeners;
     private final BooleanSupplier metadataCurrent;
-    private final EventLoopGroup loops;
+    private final ServerBootstrap sockets;
     private final ChannelGroup servers;
     private final ChannelGroup connections;
     private final ConnectionEnvironment shared;
     private final Map<String, Address> advertised = new ConcurrentHashMap<>();
 
     /**
-     * @param loops outlive this door; they use epoll if it is available
+     * @param sockets has the kind of socket, and event loops that outlive this door
      * @param rounds runs short handlers on the calling loop's thread
      * @param metadataCurrent whether the broker's metadata has caught up since it started
      */
     public KafkaFrontDoor(
             KafkaEnvironment env,
-            EventLoopGroup loops,
+            ServerBootstrap sockets,
             Executor rounds,
             List<KafkaListener> listeners,
             BooleanSupplier metadataCurrent) {
@@ -92,7 +89,8 @@ public final class KafkaFrontDoor implements FrontDoor {
                 env.connections(),
                 env.quotas(),
                 env.metrics());
-        this.loops = loops;
+        this.sockets = sockets;
+        EventLoopGroup loops = sockets.config().group();
         servers = new DefaultChannelGroup(loops.next());
         connections = new DefaultChannelGroup(loops.next());
     }
@@ -110,9 +108,7 @@ public final class KafkaFrontDoor implements FrontDoor {
     }
 
     private void bind(KafkaListener listener, CompletableFuture<ApiRegistry> apis) {
-        ChannelFuture bound = new ServerBootstrap()
-                .group(loops)
-                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+        ChannelFuture bound = sockets.clone()
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)

@@ -59,7 +59,7 @@ record TcpNetwork(BrokerConfig config, Certificates certificates, RuntimeThreads
     public FrontDoor kafkaDoor(
             KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered) {
         SystemIoThreads io = threads.raftIo();
-        return new KafkaFrontDoor(environment, io.loops(), io::inRound, listeners, registered);
+        return new KafkaFrontDoor(environment, io.listener(), io::inRound, listeners, registered);
     }
 
     @Override

@@ -1,9 +1,10 @@
 package io.gq.simulation;
 
-import io.gq.core.service.Services;
+import io.gq.raft.transport.IoThreads;
 import io.gq.simulation.cluster.Cluster;
+import io.gq.simulation.machine.Machines;
 import io.gq.simulation.network.Caller;
-import io.gq.simulation.network.ServiceDoor;
+import io.gq.simulation.sockets.FramedSocket;
 import io.gq.simulation.workload.Client;
 import io.gq.simulation.world.SimulatedProcess;
 import io.grpc.CallOptions;
@@ -13,6 +14,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,8 +23,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -30,13 +31,14 @@ import java.util.stream.Stream;
  * @param channels by node id
  * @param token empty if the client's certificate identifies it
  */
-record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, String token) implements Client {
+record SimulatedClient(Caller caller, IoThreads io, Map<Integer, ManagedChannel> channels, String token)
+        implements Client {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    SimulatedClient(Caller caller) {
-        this(caller, new HashMap<>(), "");
+    SimulatedClient(Caller caller, IoThreads io) {
+        this(caller, io, new HashMap<>(), "");
     }
 
     @Override
@@ -52,17 +54,14 @@ record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, Str
     }
 
     @Override
-    public <T> T callService(int node, Function<Services, CompletableFuture<T>> call, Duration timeout) {
-        CompletableFuture<T> result = ServiceDoor.call(caller, Cluster.address(node), call);
-        caller.process().await(result, timeout);
-        if (result.cancel(false)) {
-            throw Status.DEADLINE_EXCEEDED.asRuntimeException();
-        }
-        try {
-            return result.join();
-        } catch (CompletionException e) {
-            throw (StatusRuntimeException) e.getCause();
-        }
+    public FramedSocket connectToKafka(int node, Duration timeout) throws IOException {
+        return FramedSocket.connect(
+                caller.process(), io, new InetSocketAddress(Cluster.address(node), Machines.KAFKA_PORT), timeout);
+    }
+
+    @Override
+    public boolean secured() {
+        return caller.certificate().isPresent();
     }
 
     @Override
@@ -72,7 +71,7 @@ record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, Str
 
     @Override
     public Client withToken(String bearer) {
-        return new SimulatedClient(caller, channels, bearer);
+        return new SimulatedClient(caller, io, channels, bearer);
     }
 
     private <Q, R> Call<Q, R> start(int node, MethodDescriptor<Q, R> method, CallOptions options) {

@@ -2,6 +2,7 @@ package io.gq.simulation;
 
 import io.gq.core.TopicPartition;
 import io.gq.simulation.cluster.Cluster;
+import io.gq.simulation.network.Caller;
 import io.gq.simulation.workload.Client;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.world.SimulatedProcess;
@@ -93,7 +94,8 @@ final class SimulatedStage implements Stage {
 
     @Override
     public Client client() {
-        return new SimulatedClient(cluster.newCaller(process));
+        Caller caller = cluster.newCaller(process);
+        return new SimulatedClient(caller, cluster.machines().ioThreads(caller.host(), process, 1));
     }
 
     @Override

@@ -73,7 +73,23 @@ enum PlantedFault {
             "false",
             "backups",
             "bit-rot",
-            "Capture|BackupWorkload|tiering failed.*baseOffset|The store and the catalogues differ");
+            "Capture|BackupWorkload|tiering failed.*baseOffset|The store and the catalogues differ"),
+    PIPELINED_BATCH_GETS_A_SEQUENCE_ERROR(
+            "kafka",
+            "produce/SequenceGaps",
+            "reported = gap.error();",
+            "",
+            "kafka-produce",
+            "kill,partition,full-disk",
+            "OUT_OF_ORDER_SEQUENCE_NUMBER|UNKNOWN_PRODUCER_ID"),
+    UNKNOWN_OUTCOME_IS_REPORTED_AS_A_REJECTION(
+            "kafka",
+            "api/KafkaErrors",
+            "case RETRIABLE, UNKNOWN_OUTCOME -> Errors.REQUEST_TIMED_OUT;",
+            "case RETRIABLE, UNKNOWN_OUTCOME -> Errors.NOT_LEADER_OR_FOLLOWER;",
+            "kafka-produce",
+            "partition,disk-stall",
+            "kafka-produce: ");
 
     private final String module;
     private final String className;

@@ -41,7 +41,27 @@ enum PlantedRaftFault {
             "io/gq/raft/wal/GroupLogFiles",
             "files.syncDirectory(directory);\n            segments.write(",
             "segments.write(",
-            "corrupt although its disk lost nothing|Lost entry");
+            "corrupt although its disk lost nothing|Lost entry"),
+    COMMIT_NOTICE_IS_TAKEN_FOR_ANY_ENTRY_AT_ITS_INDEX(
+            "io/gq/raft/FollowerCommits",
+            "TermIndex.valueOf(notice.entryTerm(), notice.index()).equals(log.getTermIndex(notice.index()))",
+            "log.getTermIndex(notice.index()) != null",
+            "Lost entry|States differ"),
+    RESENT_APPEND_IS_ACKNOWLEDGED_BEFORE_ITS_FLUSH(
+            "io/gq/raft/AppendGate",
+            "flushed(reply.getMatchIndex(), request.getLeaderTerm())",
+            "flushed(reply.getFollowerCommit(), request.getLeaderTerm())",
+            "Early acknowledgement"),
+    REPLAY_DROPS_A_VOTE_IN_THE_STORED_TERM(
+            "io/gq/raft/wal/WalReplay",
+            "&& stored.getVotedFor().toString().isEmpty());",
+            "&& logged.getVotedFor().toString().isEmpty());",
+            "Lost vote"),
+    DIVERGENT_ENTRY_MAKES_A_SNAPSHOT_NEEDLESS(
+            "io/gq/raft/SnapshotNotice",
+            "first.equals(log.getTermIndex(first.getIndex()))",
+            "log.getTermIndex(first.getIndex()) != null",
+            "declined a snapshot");
 
     private final String className;
     private final String right;

@@ -32,8 +32,10 @@ import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.TopicInfo;
 import io.gq.simulation.cluster.Cluster;
+import io.gq.simulation.network.Caller;
 import io.gq.simulation.network.Host;
 import io.gq.simulation.network.Link;
+import io.gq.simulation.network.ServiceDoor;
 import io.gq.simulation.workload.Client;
 import io.gq.simulation.workload.admin.Superuser;
 import io.gq.simulation.workload.client.CallFailure;
@@ -71,6 +73,7 @@ final class Scene {
     final Client client;
     final Router router;
     private final Cluster cluster;
+    private final Caller caller;
     private int shards;
 
     private Scene(SimulatedProcess process) {
@@ -79,6 +82,7 @@ final class Scene {
         cluster.start();
         router = Router.patient(stage);
         client = router.client();
+        caller = cluster.newCaller(process);
         stage.pause(Duration.ofSeconds(15));
     }
 
@@ -220,7 +224,7 @@ final class Scene {
     }
 
     <T> T service(int node, Function<Services, CompletableFuture<T>> call) {
-        return client.callService(node, call, TIMEOUT);
+        return ServiceDoor.call(caller, Cluster.address(node), call, TIMEOUT);
     }
 
     int leader(TopicPartition partition) {

@@ -11,12 +11,16 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
@@ -31,17 +35,29 @@ public final class PromiseTap implements Sockets.Wiretap {
 
         /** @param last entry of the append, or {@link LogPosition#NONE} for a heartbeat */
         void acknowledged(GroupId group, PeerId follower, LogPosition last);
+
+        /** The follower claims to hold the first entry of the leader's log, or a snapshot that covers it. */
+        void agreed(GroupId group, PeerId follower, LogPosition first);
     }
 
     private final Listener listener;
     private final Map<Long, RequestVoteRequestProto> votes = new HashMap<>();
     private final Map<Long, LogPosition> appends = new HashMap<>();
 
+    /** The first entry of the leader's log, for each snapshot notice. */
+    private final Map<Long, TermIndexProto> notices = new HashMap<>();
+
     private final FrameReader requests = new FrameReader() {
         @Override
         void onFrame(byte kind, long call, byte[] body) throws IOException {
             if (kind == Frame.APPEND) {
                 appends.put(call, lastEntry(AppendEntriesRequestProto.parseFrom(body)));
+            } else if (kind == Frame.INSTALL_SNAPSHOT) {
+                notices.put(
+                        call,
+                        InstallSnapshotRequestProto.parseFrom(body)
+                                .getNotification()
+                                .getFirstAvailableTermIndex());
             } else if (kind == Frame.VOTE) {
                 RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(body);
                 if (!request.getPreVote()) {
@@ -57,6 +73,7 @@ public final class PromiseTap implements Sockets.Wiretap {
         void onFrame(byte kind, long call, byte[] body) throws IOException {
             RequestVoteRequestProto vote = votes.remove(call);
             LogPosition last = appends.remove(call);
+            TermIndexProto first = notices.remove(call);
             if (kind != Frame.ANSWER) {
                 return;
             }
@@ -66,6 +83,8 @@ public final class PromiseTap implements Sockets.Wiretap {
                 if (reply.getSuccess()) {
                     listener.acknowledged(group(reply.getRaftGroupId()), peer(reply.getReplyId()), last);
                 }
+            } else if (first != null) {
+                reportAgreement(first, InstallSnapshotReplyProto.parseFrom(body));
             } else if (vote != null
                     && RequestVoteReplyProto.parseFrom(body).getServerReply().getSuccess()) {
                 reportVote(vote, vote.getServerRequest().getReplyId());
@@ -83,6 +102,18 @@ public final class PromiseTap implements Sockets.Wiretap {
         }
         LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
         return new LogPosition(last.getTerm(), last.getIndex());
+    }
+
+    /** The leader counts a follower that needs no snapshot as if it had acknowledged the index in its response. */
+    private void reportAgreement(TermIndexProto first, InstallSnapshotReplyProto reply) {
+        if (reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED
+                && reply.getSnapshotIndex() == first.getIndex()) {
+            RaftRpcReplyProto header = reply.getServerReply();
+            listener.agreed(
+                    group(header.getRaftGroupId()),
+                    peer(header.getReplyId()),
+                    new LogPosition(first.getTerm(), first.getIndex()));
+        }
     }
 
     private void reportVote(RequestVoteRequestProto request, ByteString voter) {

@@ -5,6 +5,7 @@ import static io.gq.simulation.machine.Machines.address;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.BrokerFlags;
 import io.gq.broker.config.ConfigLoader;
+import io.gq.simulation.machine.Machines;
 import io.gq.simulation.machine.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,6 @@ final class ClusterSettings {
             "insecure=true",
             "http.enabled=false",
             "listeners.kafka.api=kafka",
-            "listeners.kafka.bind=127.0.0.1:9093",
             "storage.replicas_max=1000",
             "storage.table_memory_bytes=64MB",
             "tiering.location=/bucket",
@@ -72,6 +72,7 @@ final class ClusterSettings {
         List<String> settings = new ArrayList<>(shared);
         settings.add("node_id=" + node);
         settings.add("listeners.grpc.bind=" + address(node) + ":" + PORT);
+        settings.add("listeners.kafka.bind=" + address(node) + ":" + Machines.KAFKA_PORT);
         settings.add("listeners.raft.bind=" + address(node) + ":8001");
         settings.add("listeners.controller.bind=" + address(node) + ":8101");
         settings.add("listeners.raft_replicated.bind=" + address(node) + ":8201");

@@ -15,6 +15,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.objects.ObjectStore;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.tier.PartitionObjects;
+import io.gq.raft.transport.IoThreads;
 import io.gq.simulation.machine.Machine;
 import io.gq.simulation.machine.Machines;
 import io.gq.simulation.machine.WatchedRaft;
@@ -124,8 +125,8 @@ final class SimulatedBroker implements Machine.Program {
         InstantSource clock = machine.clock();
         LiveConfig live = new LiveConfig(config);
         NodeThreads threads = new SimulatedThreads(own);
-        WatchedRaft raft =
-                new WatchedRaft(machines, machine, own, machines.ioThreads(machine, own, random.nextInt(1, 3)));
+        IoThreads io = machines.ioThreads(machine.host(), own, random.nextInt(1, 3));
+        WatchedRaft raft = new WatchedRaft(machines, machine, own, io);
         return new BrokerRuntime(
                 config,
                 live,
@@ -136,7 +137,7 @@ final class SimulatedBroker implements Machine.Program {
                 () -> new UUID(random.nextLong(), random.nextLong()),
                 threads,
                 machine.disk(),
-                new SimulatedNodeNetwork(raft, own, machine.host(), threads.mesh(), certificate, objects),
+                new SimulatedNodeNetwork(raft, io, own, machine.host(), threads.mesh(), certificate, objects),
                 own,
                 BrokerMetrics.create(config),
                 new Certificates(live, clock),

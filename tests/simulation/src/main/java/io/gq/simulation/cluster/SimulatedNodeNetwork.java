@@ -6,12 +6,14 @@ import io.gq.broker.node.NodeNetwork;
 import io.gq.broker.peer.Connector;
 import io.gq.core.objects.ObjectStore;
 import io.gq.core.service.FrontDoor;
+import io.gq.kafka.KafkaFrontDoor;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.KafkaListener;
 import io.gq.raft.GroupHost;
 import io.gq.raft.RaftConfig;
 import io.gq.raft.RaftEnvironment;
 import io.gq.raft.RaftNode;
+import io.gq.raft.transport.IoThreads;
 import io.gq.simulation.machine.WatchedRaft;
 import io.gq.simulation.network.Caller;
 import io.gq.simulation.network.Host;
@@ -29,6 +31,7 @@ import java.util.function.BooleanSupplier;
 /** A broker's listeners and connections on the simulated network. */
 record SimulatedNodeNetwork(
         WatchedRaft raft,
+        IoThreads io,
         SimulatedProcess process,
         Host host,
         Executor meshThread,
@@ -59,7 +62,8 @@ record SimulatedNodeNetwork(
     @Override
     public FrontDoor kafkaDoor(
             KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered) {
-        return new ServiceDoor(process, host, environment.services());
+        new ServiceDoor(process, environment.services()).open(host);
+        return new KafkaFrontDoor(environment, io.listener(), io::inRound, listeners, registered);
     }
 
     @Override

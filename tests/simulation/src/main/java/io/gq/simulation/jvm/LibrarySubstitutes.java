@@ -6,6 +6,8 @@ import io.gq.raft.internals.RatisInternals;
 import io.gq.raft.transport.LimitedExecutor;
 import io.gq.simulation.world.SimulatedProcess;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.group.ChannelGroupFuture;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -88,17 +90,40 @@ public final class LibrarySubstitutes {
 
     @Replaces(ChannelFuture.class)
     public static ChannelFuture syncUninterruptibly(ChannelFuture future) {
-        await(future, null);
+        awaitDone(future, null);
         return future.syncUninterruptibly();
     }
 
     @Replaces(ChannelFuture.class)
     public static boolean awaitUninterruptibly(ChannelFuture future, long timeout, TimeUnit unit) {
-        await(future, Duration.ofNanos(unit.toNanos(timeout)));
+        awaitDone(future, Duration.ofNanos(unit.toNanos(timeout)));
         return future.isDone();
     }
 
-    private static void await(ChannelFuture future, @Nullable Duration timeout) {
+    @Replaces(ChannelFuture.class)
+    public static ChannelFuture awaitUninterruptibly(ChannelFuture future) {
+        awaitDone(future, null);
+        return future;
+    }
+
+    @Replaces(ChannelGroupFuture.class)
+    public static ChannelGroupFuture awaitUninterruptibly(ChannelGroupFuture future) {
+        awaitDone(future, null);
+        return future;
+    }
+
+    @Replaces(ChannelGroupFuture.class)
+    public static boolean await(ChannelGroupFuture future, long timeoutMs) {
+        return await(future, timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    @Replaces(ChannelGroupFuture.class)
+    public static boolean await(ChannelGroupFuture future, long timeout, TimeUnit unit) {
+        awaitDone(future, Duration.ofNanos(unit.toNanos(timeout)));
+        return future.isDone();
+    }
+
+    private static void awaitDone(Future<?> future, @Nullable Duration timeout) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         var unused = future.addListener(ended -> done.complete(null));
         process().await(done, timeout);

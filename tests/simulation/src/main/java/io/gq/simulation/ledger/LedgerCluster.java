@@ -122,6 +122,28 @@ final class LedgerCluster {
         }
     }
 
+    void checkpoint(LedgerGroup group, LedgerServer server) {
+        tell(group, server, "takes a checkpoint", replica -> replica.checkpoint(TIMEOUT));
+    }
+
+    void campaign(LedgerGroup group, LedgerServer server) {
+        tell(group, server, "campaigns", replica -> CompletableFuture.completedFuture(replica.startElection()));
+    }
+
+    void expectReaders(LedgerGroup group, LedgerServer leader, NodeId node) {
+        tell(group, leader, "expects readers on " + node, replica -> {
+            replica.expectReaders(node, Duration.ofSeconds(3));
+            return CompletableFuture.completedFuture(true);
+        });
+    }
+
+    /** Traces the call, and ignores its result. */
+    <T> void tell(
+            LedgerGroup group, LedgerServer server, String what, Function<GroupReplica, CompletableFuture<T>> call) {
+        note(group.id, "on broker " + server.node() + " " + what);
+        var unused = server.call(group, call);
+    }
+
     <T> CompletableFuture<T> onLeader(LedgerGroup group, Function<GroupReplica, CompletableFuture<T>> call) {
         return leader(group)
                 .map(server -> server.call(group, call))

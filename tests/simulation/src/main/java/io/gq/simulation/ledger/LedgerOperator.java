@@ -6,7 +6,6 @@ import io.gq.core.NodeId;
 import io.gq.raft.GroupReplica;
 import io.gq.simulation.world.Draw;
 import io.gq.simulation.world.SimulatedProcess;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -45,7 +44,7 @@ final class LedgerOperator {
         NodeId node = server.node();
         int choice = random.nextInt(20);
         if (choice < 3) {
-            campaign(group, server);
+            cluster.campaign(group, server);
         } else if (choice < 5) {
             contest(group);
         } else if (choice < 8) {
@@ -53,12 +52,9 @@ final class LedgerOperator {
         } else if (choice < 9) {
             onLeader(group, "steps down", leader -> leader.stepDown(TIMEOUT));
         } else if (choice < 11) {
-            checkpoint(group, server);
+            cluster.checkpoint(group, server);
         } else if (choice < 12) {
-            onLeader(group, "expects readers on " + node, leader -> {
-                leader.expectReaders(node, Duration.ofSeconds(3));
-                return CompletableFuture.completedFuture(true);
-            });
+            cluster.leader(group).ifPresent(leader -> cluster.expectReaders(group, leader, node));
         } else if (choice < 19) {
             move(group, node);
         } else {
@@ -72,19 +68,11 @@ final class LedgerOperator {
     private void contest(LedgerGroup group) {
         for (LedgerServer server : cluster.servers) {
             if (random.nextBoolean()) {
-                process.after(Draw.millis(random, 0, 2), () -> campaign(group, server));
+                process.after(Draw.millis(random, 0, 2), () -> cluster.campaign(group, server));
             } else {
-                process.after(Draw.millis(random, 0, 20), () -> checkpoint(group, server));
+                process.after(Draw.millis(random, 0, 20), () -> cluster.checkpoint(group, server));
             }
         }
-    }
-
-    private void checkpoint(LedgerGroup group, LedgerServer server) {
-        on(group, server, "takes a checkpoint", replica -> replica.checkpoint(TIMEOUT));
-    }
-
-    private void campaign(LedgerGroup group, LedgerServer server) {
-        on(group, server, "campaigns", replica -> CompletableFuture.completedFuture(replica.startElection()));
     }
 
     /** A voter leaves only a group that has all of its voters. One more could be damaged meanwhile, and the rest must remain a majority. */
@@ -108,12 +96,6 @@ final class LedgerOperator {
     }
 
     private <T> void onLeader(LedgerGroup group, String what, Function<GroupReplica, CompletableFuture<T>> call) {
-        cluster.leader(group).ifPresent(leader -> on(group, leader, what, call));
-    }
-
-    private <T> void on(
-            LedgerGroup group, LedgerServer server, String what, Function<GroupReplica, CompletableFuture<T>> call) {
-        cluster.note(group.id, "on broker " + server.node() + " " + what);
-        var unused = server.call(group, call);
+        cluster.leader(group).ifPresent(leader -> cluster.tell(group, leader, what, call));
     }
 }

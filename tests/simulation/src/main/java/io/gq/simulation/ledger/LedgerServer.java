@@ -93,7 +93,7 @@ final class LedgerServer implements Machine.Program, StateMachineFactory, GroupL
                 Optional.empty());
         Machines machines = cluster.machines;
         RaftHost started = new WatchedRaft(
-                        machines, machine, process, machines.ioThreads(machine, process, plan.loops()))
+                        machines, machine, process, machines.ioThreads(machine.host(), process, plan.loops()))
                 .start(node, plan.config(), environment(process));
         files.createDirectories(STARTED);
         host = started;

@@ -34,7 +34,7 @@ public record RaftPlan(
                         Draw.oneOf(random, List.of(1 << 10, 4 << 10, 64 << 10)),
                         Draw.oneOf(random, List.of(10, 50, 2_000)),
                         Draw.oneOf(random, List.of(0, 20, 20_000)))
-                .withWriteAheadFileBytes(Draw.oneOf(random, List.of(4 << 10, 64 << 10, 32 << 20)));
+                .withWriteAheadFileBytes(Draw.oneOf(random, List.of(1 << 10, 4 << 10, 64 << 10, 32 << 20)));
         return new RaftPlan(
                 random.nextBoolean() ? 3 : 5,
                 Draw.between(random, 2, 4),

@@ -42,8 +42,11 @@ public final class RaftRun {
         }
         LedgerOperator operator = new LedgerOperator(cluster, process);
         operator.start();
+        Ambushes ambushes = new Ambushes(cluster, clients, process);
+        ambushes.start();
         new Nemesis(process, cluster.machines, false)
                 .injectDuring(plan.faults(), plan.nemeses(), FAULT_GAP_MEAN, () -> process.pause(LENGTH));
+        ambushes.stop();
         operator.stop();
         clients.stop();
         process.world().trace().note("FAULT", "the faults are over");

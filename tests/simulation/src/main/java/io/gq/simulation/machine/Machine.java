@@ -118,7 +118,7 @@ public final class Machine {
         kill();
     }
 
-    void losePowerAfterVote(boolean armed) {
+    public void losePowerAfterVote(boolean armed) {
         losesPowerAfterVote = armed;
     }
 

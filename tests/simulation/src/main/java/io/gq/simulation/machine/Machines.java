@@ -21,6 +21,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 /** The machines of a run and their network. Every Raft server on them is watched by the {@link RaftInvariants}. */
 public final class Machines {
 
+    /** The only one whose sockets do not carry Raft's frames. */
+    public static final int KAFKA_PORT = 9093;
+
     private final World world;
     private final Network network;
     private final Sockets sockets;
@@ -30,7 +33,8 @@ public final class Machines {
     public Machines(World world, int count) {
         this.world = world;
         this.network = new Network(world);
-        this.sockets = new Sockets(network, () -> new PromiseTap(new Promises()));
+        this.sockets = new Sockets(
+                network, port -> port == KAFKA_PORT ? Sockets.Wiretap.NONE : new PromiseTap(new Promises()));
         this.invariants = new RaftInvariants(world, this::mayHold);
         for (int node = 1; node <= count; node++) {
             machines.add(new Machine(world, new NodeId(node), network.host(address(node))));
@@ -52,6 +56,11 @@ public final class Machines {
         @Override
         public void acknowledged(GroupId group, PeerId follower, LogPosition last) {
             invariants.acknowledged(group, follower, last);
+        }
+
+        @Override
+        public void agreed(GroupId group, PeerId follower, LogPosition first) {
+            invariants.agreed(group, follower, first);
         }
     }
 
@@ -80,8 +89,8 @@ public final class Machines {
         return invariants;
     }
 
-    public IoThreads ioThreads(Machine machine, SimulatedProcess process, int loops) {
-        return new SimulatedIoThreads(sockets, process, machine.host(), loops);
+    public IoThreads ioThreads(Host host, SimulatedProcess process, int loops) {
+        return new SimulatedIoThreads(sockets, process, host, loops);
     }
 
     List<Host> clientHosts() {
@@ -89,7 +98,7 @@ public final class Machines {
     }
 
     /** Breaks all connections between two hosts. */
-    void resetConnections(Host one, Host other) {
+    public void resetConnections(Host one, Host other) {
         one.resetConnectionsFrom(other);
         other.resetConnectionsFrom(one);
         sockets.reset(one, other);

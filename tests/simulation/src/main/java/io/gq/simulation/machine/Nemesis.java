@@ -99,12 +99,18 @@ public final class Nemesis {
             }
             case PARTITION -> partition(victim, victims);
             case SLOW_NETWORK -> slowNetwork(victim);
+            case CONNECTION_RESET -> resetConnections(victim);
             case FULL_DISK -> {
                 victim.disk()
                         .space(random.nextInt(3) == 0 ? SimulatedDisk.Space.BELOW_RESERVE : SimulatedDisk.Space.NONE);
                 yield () -> victim.disk().space(SimulatedDisk.Space.AMPLE);
             }
             case FAILED_WRITE -> failWrite(victim);
+            case SLOW_DISK -> {
+                SimulatedDisk disk = victim.disk();
+                disk.delaySyncs(30_000_000L << random.nextInt(6));
+                yield () -> disk.delaySyncs(0);
+            }
             case DISK_STALL -> {
                 victim.disk().stall(duration);
                 yield () -> {};
@@ -193,11 +199,20 @@ public final class Nemesis {
 
     private Runnable slowNetwork(Machine victim) {
         long delayNanos = 20_000_000L << random.nextInt(6);
-        List<Link> links = Stream.concat(machines.all().stream().map(Machine::host), machines.clientHosts().stream())
+        List<Link> links = machines.network().hosts().stream()
                 .flatMap(other -> Stream.of(victim.host().linkTo(other), other.linkTo(victim.host())))
                 .toList();
         links.forEach(link -> link.delay(delayNanos));
         return () -> links.forEach(link -> link.delay(0));
+    }
+
+    /** Senders repeat at once what the victim may still be working on. */
+    private Runnable resetConnections(Machine victim) {
+        return process.every(
+                Draw.millis(random, 100, 1_000),
+                () -> machines.network().hosts().stream()
+                        .filter(other -> random.nextBoolean())
+                        .forEach(other -> machines.resetConnections(victim.host(), other)))::cancel;
     }
 
     private Runnable failWrite(Machine victim) {

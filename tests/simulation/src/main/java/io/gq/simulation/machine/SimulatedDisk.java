@@ -37,6 +37,7 @@ public final class SimulatedDisk implements NodeDisk {
     private MemoryStateStore store = new MemoryStateStore();
     private Space space = Space.AMPLE;
     private long stalledUntilNanos;
+    private long syncDelayNanos;
     private boolean mayBeCorrupt;
     private long boot;
 
@@ -61,6 +62,11 @@ public final class SimulatedDisk implements NodeDisk {
 
     void stall(Duration duration) {
         stalledUntilNanos = world.nowNanos() + duration.toNanos();
+    }
+
+    /** Adds up to this much to each sync. */
+    void delaySyncs(long nanos) {
+        syncDelayNanos = nanos;
     }
 
     void failStore() {
@@ -141,7 +147,7 @@ public final class SimulatedDisk implements NodeDisk {
     }
 
     private long syncNanos() {
-        return Math.max(0, stalledUntilNanos - world.nowNanos()) + world.latencyNanos(SYNC_NANOS);
+        return Math.max(0, stalledUntilNanos - world.nowNanos()) + world.latencyNanos(SYNC_NANOS + syncDelayNanos);
     }
 
     /** A replica found its files corrupt, which only certain faults of the disk may cause. */

@@ -2,23 +2,41 @@ package io.gq.simulation.network;
 
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
-import io.gq.core.service.Address;
-import io.gq.core.service.FrontDoor;
 import io.gq.core.service.Services;
 import io.gq.simulation.world.SimulatedProcess;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Stands in for the Kafka listener: it passes calls to the services behind that protocol, without encoding them. */
-public record ServiceDoor(SimulatedProcess process, Host host, Services services) implements FrontDoor {
+/** Passes the calls of scripted tests to a broker's services, without encoding them. */
+public record ServiceDoor(SimulatedProcess process, Services services) {
 
-    /** Fails with a gRPC status, as any other call does. Cancelling the result cancels the call, as closing a connection does. */
-    public static <T> CompletableFuture<T> call(
+    public void open(Host host) {
+        host.door = this;
+    }
+
+    /** Blocks for the result. Fails with a gRPC status, as any other call does. */
+    public static <T> T call(
+            Caller caller, String address, Function<Services, CompletableFuture<T>> call, Duration timeout) {
+        CompletableFuture<T> result = start(caller, address, call);
+        caller.process().await(result, timeout);
+        if (result.cancel(false)) {
+            throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+        }
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            throw (StatusRuntimeException) e.getCause();
+        }
+    }
+
+    /** Cancelling the result cancels the call, as closing a connection does. */
+    private static <T> CompletableFuture<T> start(
             Caller caller, String address, Function<Services, CompletableFuture<T>> call) {
         Host target = caller.host().network().host(address);
         Link up = caller.host().linkTo(target);
@@ -56,26 +74,5 @@ public record ServiceDoor(SimulatedProcess process, Host host, Services services
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    @Override
-    public void start() {
-        host.door = this;
-    }
-
-    @Override
-    public void serving(boolean serving) {}
-
-    @Override
-    public void drain() {
-        host.door = null;
-    }
-
-    @Override
-    public void stop(Duration timeout) {}
-
-    @Override
-    public Map<String, Address> advertised() {
-        return Map.of();
     }
 }

@@ -23,6 +23,9 @@ final class GroupHistory {
 
         /** Acknowledged since the replica was last checked. */
         final List<LoggedEntry> acknowledged = new ArrayList<>();
+
+        /** Given since then as the reason for declining a snapshot. */
+        final List<LogPosition> agreed = new ArrayList<>();
     }
 
     private final World world;

@@ -64,6 +64,11 @@ public final class RaftInvariants {
         history(group).acknowledged(follower, last);
     }
 
+    /** The follower has declined a snapshot, because it has the log up to this entry. */
+    public void agreed(GroupId group, PeerId follower, LogPosition first) {
+        history(group).promisesOf(follower).agreed.add(first);
+    }
+
     /** A leader of that many voters has just served a read. Only what its followers said since the read began proves that it still leads. */
     public void leaderRead(GroupId group, int voters, long beganNanos) {
         history(group).checkConfirmed(voters, beganNanos);

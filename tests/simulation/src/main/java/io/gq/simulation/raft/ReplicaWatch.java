@@ -80,6 +80,7 @@ final class ReplicaWatch {
         }
         readFlushIndex();
         checkAcknowledged();
+        checkAgreed();
         long term = replica.getInfo().isLeader() ? replica.getInfo().getCurrentTerm() : NO_TERM;
         if (term != NO_TERM && term != ledTerm) {
             checkElection(term);
@@ -183,6 +184,17 @@ final class ReplicaWatch {
             }
         }
         acknowledged.clear();
+    }
+
+    private void checkAgreed() {
+        List<LogPosition> agreed = history.promisesOf(self).agreed;
+        for (LogPosition position : agreed) {
+            history.reached("a follower declined a snapshot");
+            if (position.index() > log.getSnapshotIndex() && !(holds(position) && position.index() <= flushIndex)) {
+                history.violated("Early acknowledgement", self + " declined a snapshot, but lacks " + position);
+            }
+        }
+        agreed.clear();
     }
 
     private boolean isDurable(LoggedEntry entry, PeerId peer) {

@@ -107,7 +107,8 @@ final class SimulatedSocket extends AbstractChannel {
 
     private void readAll() {
         readPending = false;
-        for (byte[] bytes = received.poll(); bytes != null && !closed; bytes = received.poll()) {
+        reading = false;
+        for (byte[] bytes = received.poll(); bytes != null && !closed; bytes = nextUnlessPaused()) {
             if (bytes.length == 0) {
                 unsafe().close(voidPromise());
             } else {
@@ -115,6 +116,10 @@ final class SimulatedSocket extends AbstractChannel {
             }
         }
         pipeline().fireChannelReadComplete();
+    }
+
+    private byte @Nullable [] nextUnlessPaused() {
+        return config.isAutoRead() ? received.poll() : null;
     }
 
     @Override
@@ -152,7 +157,7 @@ final class SimulatedSocket extends AbstractChannel {
                     owner.all().listeners.get(new Sockets.Address(target.address(), remote.getPort()));
             boolean accepted = listener != null && owner.all().open.contains(this);
             if (accepted) {
-                pair(listener.accept());
+                pair(listener.accept(), owner.all().wiretaps.apply(remote.getPort()));
             }
             target.linkTo(owner.host())
                     .send(() -> eventLoop()
@@ -165,8 +170,7 @@ final class SimulatedSocket extends AbstractChannel {
                         TimeUnit.MILLISECONDS);
     }
 
-    private void pair(SimulatedSocket server) {
-        Sockets.Wiretap both = owner.all().wiretaps.get();
+    private void pair(SimulatedSocket server, Sockets.Wiretap both) {
         peer = server;
         wiretap = both::fromClient;
         server.peer = this;
@@ -215,7 +219,7 @@ final class SimulatedSocket extends AbstractChannel {
 
     @Override
     protected SocketAddress localAddress0() {
-        return InetSocketAddress.createUnresolved(owner.host().address(), 0);
+        return new InetSocketAddress(owner.host().address(), 0);
     }
 
     @Override

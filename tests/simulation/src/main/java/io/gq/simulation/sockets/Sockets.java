@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 
 /** The listeners and open sockets of all hosts of a run. */
 public final class Sockets {
@@ -16,9 +16,11 @@ public final class Sockets {
     /** Sees the bytes of one connection at the moment at which they are sent. */
     public interface Wiretap {
 
-        void fromClient(byte[] bytes);
+        Wiretap NONE = new Wiretap() {};
 
-        void fromServer(byte[] bytes);
+        default void fromClient(byte[] bytes) {}
+
+        default void fromServer(byte[] bytes) {}
     }
 
     /** The process and the machine that a socket belongs to. */
@@ -27,12 +29,13 @@ public final class Sockets {
     record Address(String host, int port) {}
 
     final Network network;
-    final Supplier<Wiretap> wiretaps;
+    final IntFunction<Wiretap> wiretaps;
     final Map<Address, SimulatedListener> listeners = new HashMap<>();
     final Set<SimulatedSocket> open = new LinkedHashSet<>();
     private long created;
 
-    public Sockets(Network network, Supplier<Wiretap> wiretaps) {
+    /** @param wiretaps makes one for a connection to the port */
+    public Sockets(Network network, IntFunction<Wiretap> wiretaps) {
         this.network = network;
         this.wiretaps = wiretaps;
     }

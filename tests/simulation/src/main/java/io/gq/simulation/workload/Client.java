@@ -1,13 +1,12 @@
 package io.gq.simulation.workload;
 
-import io.gq.core.service.Services;
+import io.gq.simulation.sockets.FramedSocket;
 import io.grpc.MethodDescriptor;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
-/** Makes gRPC calls to the brokers over the simulated network. It neither retries nor looks for leaders. */
+/** Makes calls to the brokers over the simulated network. It neither retries nor looks for leaders. */
 public interface Client {
 
     /**
@@ -17,8 +16,11 @@ public interface Client {
      */
     <Q, R> R call(int node, MethodDescriptor<Q, R> method, Q request, Duration timeout);
 
-    /** As {@link #call}, for the services behind the Kafka listener. The function runs in the broker, and must not block. */
-    <T> T callService(int node, Function<Services, CompletableFuture<T>> call, Duration timeout);
+    /** Blocks until it has connected to the broker's Kafka listener. */
+    FramedSocket connectToKafka(int node, Duration timeout) throws IOException;
+
+    /** Whether the cluster enforces security, so that a connection without the client's certificate has to log in. */
+    boolean secured();
 
     /** Opens a streaming call without blocking. */
     <Q, R> Stream<Q, R> open(int node, MethodDescriptor<Q, R> method);

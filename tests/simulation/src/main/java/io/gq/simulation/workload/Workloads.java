@@ -18,6 +18,7 @@ import io.gq.simulation.workload.holds.HoldWorkload;
 import io.gq.simulation.workload.kafka.ClassicGroupWorkload;
 import io.gq.simulation.workload.kafka.ConsumerProtocolWorkload;
 import io.gq.simulation.workload.kafka.ExplicitTransactionWorkload;
+import io.gq.simulation.workload.kafka.KafkaProduceWorkload;
 import io.gq.simulation.workload.kafka.ShareGroupWorkload;
 import io.gq.simulation.workload.loads.LoadWorkload;
 import io.gq.simulation.workload.produce.DeduplicationWorkload;
@@ -67,6 +68,7 @@ public final class Workloads {
         all.put("drains", DrainWorkload::new);
         all.put("settings", SettingsWorkload::new);
         all.put(ReplicatedWorkload.NAME, ReplicatedWorkload::new);
+        all.put("kafka-produce", KafkaProduceWorkload::new);
         all.put("kafka-groups", ClassicGroupWorkload::new);
         all.put("kafka-consumers", ConsumerProtocolWorkload::new);
         all.put("kafka-shares", ShareGroupWorkload::new);

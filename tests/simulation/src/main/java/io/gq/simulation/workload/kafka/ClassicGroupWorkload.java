@@ -1,13 +1,8 @@
 package io.gq.simulation.workload.kafka;
 
 import static io.gq.simulation.workload.client.Checks.require;
-import static io.gq.simulation.workload.kafka.KafkaCalls.ADMIN;
 
-import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.service.ClassicGroupService;
-import io.gq.core.service.ClassicGroupService.Membership;
-import io.gq.core.service.GroupService;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.client.CallFailure;
@@ -15,14 +10,29 @@ import io.gq.simulation.workload.client.Checks;
 import io.gq.simulation.workload.client.Router;
 import io.gq.simulation.workload.client.Topic;
 import io.gq.simulation.world.Draw;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +42,13 @@ import org.jspecify.annotations.Nullable;
 public final class ClassicGroupWorkload implements Workload {
 
     private static final String NAME = "kafka-groups";
-    private static final Duration SESSION = Duration.ofSeconds(6);
-    private static final Duration REBALANCE = Duration.ofSeconds(5);
+    private static final int SESSION_MS = 6_000;
+    private static final int REBALANCE_MS = 5_000;
+    private static final int NOT_JOINED = -1;
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(12);
 
     private final Stage stage;
     private final NavigableMap<Integer, String> leaders = new TreeMap<>();
-    private Topic topic;
     private long commits;
 
     public ClassicGroupWorkload(Stage stage) {
@@ -47,7 +57,7 @@ public final class ClassicGroupWorkload implements Workload {
 
     @Override
     public void prepare() {
-        topic = Topic.create(Router.patient(stage), NAME, 1, Map.of());
+        Topic.create(Router.patient(stage), NAME, 1, Map.of());
     }
 
     @Override
@@ -56,7 +66,7 @@ public final class ClassicGroupWorkload implements Workload {
             String name = NAME + "-" + number;
             stage.spawn(name, () -> {
                 Member member =
-                        new Member(new KafkaCalls(new Router(stage)), Draw.oneIn(stage.random(), 3) ? name : "");
+                        new Member(new KafkaCalls(new Router(stage)), Draw.oneIn(stage.random(), 3) ? name : null);
                 while (stage.running()) {
                     member.step();
                     stage.think(Duration.ofSeconds(1));
@@ -68,33 +78,38 @@ public final class ClassicGroupWorkload implements Workload {
     @Override
     public void verify() {
         KafkaCalls calls = new KafkaCalls(Router.patient(stage));
-        Member member = new Member(calls, "");
+        Member member = new Member(calls, null);
         Checks.eventually(
                 stage,
-                () -> "a new member is alone in " + calls.describe(NAME),
-                () -> member.step() && calls.describe(NAME).members().size() == 1);
-        List<GroupService.Offset> committed = calls.router()
-                .retry(() -> calls.atCoordinator(
-                        NAME, services -> services.groupProtocols().groups().committed(ADMIN, NAME)));
+                () -> "a new member is alone in " + describe(calls),
+                () -> member.step() && describe(calls).members().size() == 1);
+        List<Long> committed = calls.committed(NAME);
         require(
-                committed.size() == 1 && committed.get(0).offset() == commits,
+                committed.equals(List.of(commits)),
                 "The last commit was %s, but the group has %s.",
                 commits,
                 committed);
     }
 
-    private static ByteBuffer assignment(int generation, String member) {
-        return StandardCharsets.UTF_8.encode(generation + " " + member);
+    private static DescribedGroup describe(KafkaCalls calls) {
+        DescribeGroupsRequestData request = new DescribeGroupsRequestData().setGroups(List.of(NAME));
+        return ((DescribeGroupsResponseData) calls.router().retry(() -> calls.atCoordinator(NAME, request, 6)))
+                .groups()
+                .get(0);
+    }
+
+    private static byte[] assignment(int generation, String member, @Nullable String instance) {
+        return (generation + " " + (instance == null ? member : instance)).getBytes(StandardCharsets.UTF_8);
     }
 
     private final class Member {
 
         private final KafkaCalls calls;
-        private final String instance;
+        private final @Nullable String instance;
         private String id = "";
-        private @Nullable Membership membership;
+        private int generation = NOT_JOINED;
 
-        Member(KafkaCalls calls, String instance) {
+        Member(KafkaCalls calls, @Nullable String instance) {
             this.calls = calls;
             this.instance = instance;
         }
@@ -102,15 +117,20 @@ public final class ClassicGroupWorkload implements Workload {
         /** Returns whether it has committed. */
         boolean step() {
             try {
-                Membership current = membership != null ? membership : join();
-                membership = current;
+                if (generation == NOT_JOINED) {
+                    generation = sync(join());
+                }
                 if (stage.running() && Draw.oneIn(stage.random(), 20)) {
                     leave();
                     return false;
                 }
-                commit(current);
-                calls.atCoordinator(
-                        NAME, services -> services.groupProtocols().classic().heartbeat(ADMIN, current));
+                commit();
+                HeartbeatRequestData heartbeat = new HeartbeatRequestData()
+                        .setGroupId(NAME)
+                        .setMemberId(id)
+                        .setGroupInstanceId(instance)
+                        .setGenerationId(generation);
+                calls.atCoordinator(NAME, heartbeat, calls.version(3, 4));
                 return true;
             } catch (CallFailure e) {
                 e.expect(
@@ -119,63 +139,66 @@ public final class ClassicGroupWorkload implements Workload {
                         ErrorCode.STALE_GENERATION,
                         ErrorCode.REBALANCE_IN_PROGRESS);
                 stage.note(id + ": " + e.getMessage());
-                membership = e.temporary() ? membership : null;
+                generation = e.temporary() ? generation : NOT_JOINED;
                 id = e.is(ErrorCode.UNKNOWN_MEMBER, ErrorCode.MEMBER_FENCED) ? "" : id;
                 return false;
             }
         }
 
-        private ClassicGroupService.Join request() {
-            return new ClassicGroupService.Join(
-                    NAME,
-                    id,
-                    instance,
-                    KafkaCalls.consumer(NAME),
-                    SESSION,
-                    REBALANCE,
-                    "simulated",
-                    List.of(new ClassicGroupService.Protocol("any", ByteBuffer.allocate(0))));
-        }
-
-        private Membership join() {
-            if (id.isEmpty() && instance.isEmpty()) {
-                ClassicGroupService.Join first = request();
-                id = calls.atCoordinator(
-                        NAME,
-                        services -> CompletableFuture.completedFuture(
-                                services.groupProtocols().classic().reserveMemberId(ADMIN, first)));
-            }
-            ClassicGroupService.Join request = request();
-            ClassicGroupService.Joined joined = calls.atCoordinator(
-                    NAME,
-                    JOIN_TIMEOUT,
-                    services -> services.groupProtocols().classic().join(ADMIN, request));
-            id = joined.member();
-            int generation = joined.generation();
-            stage.note(id + " joined generation " + generation + " under " + joined.leader());
-            String leader = leaders.computeIfAbsent(generation, unused -> identity(joined.leader()));
+        private JoinGroupResponseData join() {
+            JoinGroupRequestData request = new JoinGroupRequestData()
+                    .setGroupId(NAME)
+                    .setMemberId(id)
+                    .setGroupInstanceId(instance)
+                    .setSessionTimeoutMs(SESSION_MS)
+                    .setRebalanceTimeoutMs(REBALANCE_MS)
+                    .setProtocolType("simulated");
+            request.protocols().add(new JoinGroupRequestProtocol().setName("any"));
+            var joined = (JoinGroupResponseData) calls.router().onceAtCoordinator(NAME, node -> {
+                AbstractResponse response = calls.exchange(node, request, 9, JOIN_TIMEOUT);
+                if (response instanceof JoinGroupResponse first && first.error() == Errors.MEMBER_ID_REQUIRED) {
+                    id = first.data().memberId();
+                    response = calls.exchange(node, request.setMemberId(id), 9, JOIN_TIMEOUT);
+                }
+                return KafkaFailures.check(response).data();
+            });
+            id = joined.memberId();
+            stage.note(id + " joined generation " + joined.generationId() + " under " + joined.leader());
+            String leader = leaders.computeIfAbsent(joined.generationId(), unused -> identity(joined.leader()));
             require(
                     leader.equals(identity(joined.leader())),
-                    "Generation %s has two leaders: %s and %s.",
-                    generation,
+                    "A generation has two leaders: %s and %s.",
                     leader,
                     joined);
-            Map<String, ByteBuffer> assignments = new TreeMap<>();
+            return joined;
+        }
+
+        /** Returns the generation. */
+        private int sync(JoinGroupResponseData joined) {
+            SyncGroupRequestData request = new SyncGroupRequestData()
+                    .setGroupId(NAME)
+                    .setMemberId(id)
+                    .setGroupInstanceId(instance)
+                    .setGenerationId(joined.generationId());
             joined.members()
-                    .forEach(one -> assignments.put(
-                            one.member(),
-                            assignment(generation, one.instance().isEmpty() ? one.member() : one.instance())));
-            Membership current = new Membership(NAME, id, instance, generation);
-            ByteBuffer assigned = calls.atCoordinator(
-                    NAME,
-                    JOIN_TIMEOUT,
-                    services -> services.groupProtocols().classic().sync(ADMIN, current, "", "", assignments));
+                    .forEach(one -> request.assignments()
+                            .add(new SyncGroupRequestAssignment()
+                                    .setMemberId(one.memberId())
+                                    .setAssignment(
+                                            assignment(joined.generationId(), one.memberId(), one.groupInstanceId()))));
+            var synced = (SyncGroupResponseData) calls.router()
+                    .onceAtCoordinator(
+                            NAME,
+                            node -> KafkaFailures.check(
+                                            calls.exchange(node, request, calls.version(3, 5), JOIN_TIMEOUT))
+                                    .data());
             require(
-                    assigned.equals(assignment(generation, instance.isEmpty() ? id : instance)),
-                    "%s received the assignment '%s'.",
-                    current,
-                    StandardCharsets.UTF_8.decode(assigned.duplicate()));
-            return current;
+                    Arrays.equals(synced.assignment(), assignment(joined.generationId(), id, instance)),
+                    "%s received the assignment '%s' in generation %s.",
+                    id,
+                    new String(synced.assignment(), StandardCharsets.UTF_8),
+                    joined.generationId());
+            return joined.generationId();
         }
 
         /** A static member gets a new id when it restarts within a generation. That id starts with its instance id. */
@@ -183,23 +206,31 @@ public final class ClassicGroupWorkload implements Workload {
             return member.matches(NAME + "-\\d-.*") ? member.substring(0, NAME.length() + 2) : member;
         }
 
-        private void commit(Membership current) {
+        private void commit() {
             int newest = leaders.lastKey();
-            List<GroupService.Offset> offsets =
-                    List.of(new GroupService.Offset(KafkaCalls.id(topic), NAME, 0, ++commits, ""));
-            BrokerException rejection = calls.atCoordinator(
-                            NAME, services -> services.groupProtocols().groups().commit(ADMIN, current, offsets))
-                    .get(0);
-            require(rejection == null, "The commit of %s was rejected: %s", current, rejection);
-            require(current.generation() == newest, "%s committed after generation %s had started.", current, newest);
+            calls.commit(
+                    new OffsetCommitRequestData()
+                            .setGroupId(NAME)
+                            .setMemberId(id)
+                            .setGroupInstanceId(instance)
+                            .setGenerationIdOrMemberEpoch(generation),
+                    0,
+                    ++commits);
+            require(
+                    generation == newest,
+                    "%s committed in generation %s after %s had started.",
+                    id,
+                    generation,
+                    newest);
         }
 
         private void leave() {
-            String leaving = id;
+            LeaveGroupRequestData request = new LeaveGroupRequestData()
+                    .setGroupId(NAME)
+                    .setMembers(List.of(new MemberIdentity().setMemberId(id).setGroupInstanceId(instance)));
             id = "";
-            membership = null;
-            calls.atCoordinator(
-                    NAME, services -> services.groupProtocols().classic().leave(ADMIN, NAME, leaving, instance));
+            generation = NOT_JOINED;
+            calls.atCoordinator(NAME, request, calls.version(3, 5));
         }
     }
 }

@@ -1,12 +1,8 @@
 package io.gq.simulation.workload.kafka;
 
 import static io.gq.simulation.workload.client.Checks.require;
-import static io.gq.simulation.workload.kafka.KafkaCalls.ADMIN;
 
-import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.service.ClassicGroupService.Membership;
-import io.gq.core.service.GroupService;
 import io.gq.core.service.KafkaGroupService;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
@@ -21,6 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 
 /**
  * Members of Kafka's consumer protocol (KIP-848). A member cannot commit for a partition once another member has received it in a later
@@ -71,7 +71,7 @@ public final class ConsumerProtocolWorkload implements Workload {
     public void verify() {
         KafkaCalls calls = new KafkaCalls(Router.patient(stage));
         List<Member> members = List.of(new Member(calls), new Member(calls));
-        Checks.eventually(stage, () -> "two new members share the partitions of " + calls.describe(NAME), () -> {
+        Checks.eventually(stage, () -> "two new members share the partitions, whose owners are " + owners, () -> {
             members.forEach(Member::step);
             List<Integer> owned =
                     members.stream().flatMap(member -> member.owned.stream()).toList();
@@ -113,24 +113,19 @@ public final class ConsumerProtocolWorkload implements Workload {
         }
 
         private void heartbeat() {
-            List<GroupService.Partitions> reported =
-                    owned.isEmpty() ? List.of() : List.of(new GroupService.Partitions(KafkaCalls.id(topic), owned));
-            KafkaGroupService.Heartbeat heartbeat = new KafkaGroupService.Heartbeat(
-                    NAME,
-                    id,
-                    "",
-                    epoch,
-                    KafkaCalls.consumer(NAME),
-                    Duration.ofSeconds(10),
-                    List.of(NAME),
-                    null,
-                    null,
-                    reported);
-            KafkaGroupService.HeartbeatResult result = calls.atCoordinator(
-                    NAME, services -> services.groupProtocols().groups().heartbeat(ADMIN, heartbeat));
-            epoch = result.epoch();
+            TopicPartitions reported =
+                    new TopicPartitions().setTopicId(KafkaCalls.id(topic)).setPartitions(owned);
+            ConsumerGroupHeartbeatRequestData request = new ConsumerGroupHeartbeatRequestData()
+                    .setGroupId(NAME)
+                    .setMemberId(id)
+                    .setMemberEpoch(epoch)
+                    .setRebalanceTimeoutMs(10_000)
+                    .setSubscribedTopicNames(List.of(NAME))
+                    .setTopicPartitions(owned.isEmpty() ? List.of() : List.of(reported));
+            var result = (ConsumerGroupHeartbeatResponseData) calls.atCoordinator(NAME, request, calls.version(0, 1));
+            epoch = result.memberEpoch();
             if (result.assignment() != null) {
-                owned = result.assignment().stream()
+                owned = result.assignment().topicPartitions().stream()
                         .flatMap(assigned -> assigned.partitions().stream())
                         .toList();
                 stage.note(id + " owns " + owned + " in epoch " + epoch);
@@ -141,17 +136,19 @@ public final class ConsumerProtocolWorkload implements Workload {
 
         private void commit(int partition) {
             Owner owner = Objects.requireNonNull(owners.get(partition));
-            Membership membership = new Membership(NAME, id, "", epoch);
-            List<GroupService.Offset> offsets =
-                    List.of(new GroupService.Offset(KafkaCalls.id(topic), NAME, partition, 0, ""));
-            BrokerException rejection = calls.atCoordinator(
-                            NAME, services -> services.groupProtocols().groups().commit(ADMIN, membership, offsets))
-                    .get(0);
-            require(
-                    rejection != null || owner.member().equals(id),
-                    "%s committed for partition %s after %s had received it.",
-                    membership,
+            calls.commit(
+                    new OffsetCommitRequestData()
+                            .setGroupId(NAME)
+                            .setMemberId(id)
+                            .setGenerationIdOrMemberEpoch(epoch),
                     partition,
+                    0);
+            require(
+                    owner.member().equals(id),
+                    "%s committed for partition %s in epoch %s after %s had received it.",
+                    id,
+                    partition,
+                    epoch,
                     owner);
         }
     }

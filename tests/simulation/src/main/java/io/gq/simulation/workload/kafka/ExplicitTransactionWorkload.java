@@ -1,17 +1,10 @@
 package io.gq.simulation.workload.kafka;
 
 import static io.gq.simulation.workload.client.Checks.require;
-import static io.gq.simulation.workload.kafka.KafkaCalls.ADMIN;
 
-import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordBatches;
-import io.gq.core.service.ClassicGroupService.Membership;
-import io.gq.core.service.GroupService;
-import io.gq.core.service.ProducerIdService.ProducerIdentity;
-import io.gq.core.service.TopicSpec;
-import io.gq.core.service.TransactionService;
 import io.gq.proto.v1.ReadLevel;
 import io.gq.proto.v1.TransactionIsolation;
 import io.gq.simulation.workload.Stage;
@@ -35,6 +28,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +46,9 @@ import org.jspecify.annotations.Nullable;
 public final class ExplicitTransactionWorkload implements Workload {
 
     private static final String NAME = "kafka-transactions";
-    private static final TransactionService.Protocol EXPLICIT = TransactionService.Protocol.EXPLICIT;
+    private static final int TIMEOUT_MS = 6_000;
+
+    private record Identity(long id, short epoch) {}
 
     private final Stage stage;
     private final List<TransactionHistory.Transaction> transactions = new ArrayList<>();
@@ -52,7 +56,7 @@ public final class ExplicitTransactionWorkload implements Workload {
     private Topic topic;
 
     /** Null after any failure: under this protocol, only a new epoch keeps a delayed request out of the next transaction. */
-    private TransactionService.@Nullable Producer producer;
+    private @Nullable Identity producer;
 
     public ExplicitTransactionWorkload(Stage stage) {
         this.stage = stage;
@@ -83,14 +87,13 @@ public final class ExplicitTransactionWorkload implements Workload {
         TransactionHistory.Outcome outcome = TransactionHistory.Outcome.ABORTED;
         long endingNs = stage.nanoTime();
         try {
-            TransactionService.Producer current = producer != null ? producer : initialize(calls);
-            calls.atCoordinator(
-                    NAME, services -> services.transactions().addPartitions(ADMIN, current, topic.partitions()));
+            Identity current = producer != null ? producer : initialize(calls);
+            addPartitions(calls, current);
             writes.forEach(write -> produce(calls, current, write));
             commitOffset(calls, current, number);
             endingNs = stage.nanoTime();
             outcome = commit ? TransactionHistory.Outcome.UNKNOWN : outcome;
-            calls.atCoordinator(NAME, services -> services.transactions().end(ADMIN, current, EXPLICIT, commit));
+            end(calls, current, commit);
             outcome = commit ? TransactionHistory.Outcome.COMMITTED : outcome;
             producer = current;
         } catch (CallFailure e) {
@@ -103,45 +106,64 @@ public final class ExplicitTransactionWorkload implements Workload {
         return outcome == TransactionHistory.Outcome.COMMITTED;
     }
 
-    private TransactionService.Producer initialize(KafkaCalls calls) {
+    private Identity initialize(KafkaCalls calls) {
         sequences.clear();
-        ProducerIdentity identity = calls.atCoordinator(
-                NAME, services -> services.transactions().initProducer(ADMIN, NAME, Duration.ofSeconds(6), null));
-        return new TransactionService.Producer(NAME, identity.producerId(), identity.epoch());
+        InitProducerIdRequestData request =
+                new InitProducerIdRequestData().setTransactionalId(NAME).setTransactionTimeoutMs(TIMEOUT_MS);
+        var response = (InitProducerIdResponseData) calls.atCoordinator(NAME, request, calls.version(0, 4));
+        return new Identity(response.producerId(), response.producerEpoch());
     }
 
-    private void produce(KafkaCalls calls, TransactionService.Producer current, TransactionHistory.Write write) {
+    private void addPartitions(KafkaCalls calls, Identity current) {
+        AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData()
+                .setV3AndBelowTransactionalId(NAME)
+                .setV3AndBelowProducerId(current.id())
+                .setV3AndBelowProducerEpoch(current.epoch());
+        request.v3AndBelowTopics()
+                .add(new AddPartitionsToTxnTopic()
+                        .setName(NAME)
+                        .setPartitions(topic.partitions().stream()
+                                .map(TopicPartition::partition)
+                                .toList()));
+        calls.atCoordinator(NAME, request, calls.version(0, 3));
+    }
+
+    private void produce(KafkaCalls calls, Identity current, TransactionHistory.Write write) {
         ByteBuffer batch = Batch.of(NewRecord.of(write.value())).encode(stage.wallMs());
         RecordBatches.markTransactional(batch);
         RecordBatches.stampProducer(
-                batch,
-                current.producerId(),
-                (short) current.epoch(),
-                sequences.merge(write.partition(), 1, Integer::sum) - 1);
+                batch, current.id(), current.epoch(), sequences.merge(write.partition(), 1, Integer::sum) - 1);
         calls.atLeader(
                 write.partition(),
-                services -> services.transactions()
-                        .produce(
-                                ADMIN,
-                                NAME,
-                                EXPLICIT,
-                                TopicSpec.named(NAME),
-                                write.partition().partition(),
-                                batch,
-                                Router.ATTEMPT));
+                ProduceRequests.of(topic, write.partition().partition(), batch).setTransactionalId(NAME),
+                calls.version(3, 11));
     }
 
-    private void commitOffset(KafkaCalls calls, TransactionService.Producer current, int number) {
-        List<GroupService.Offset> offsets = List.of(new GroupService.Offset(KafkaCalls.id(topic), NAME, 0, number, ""));
-        calls.atCoordinator(NAME, services -> services.transactions().addOffsets(ADMIN, current, NAME));
-        BrokerException rejection = calls.atCoordinator(
-                        NAME,
-                        services -> services.transactions()
-                                .commitOffsets(ADMIN, current, EXPLICIT, new Membership(NAME, "", "", -1), offsets))
-                .get(0);
-        if (rejection != null) {
-            throw CallFailure.of(rejection.code(), String.valueOf(rejection.getMessage()));
-        }
+    private static void commitOffset(KafkaCalls calls, Identity current, int number) {
+        AddOffsetsToTxnRequestData add = new AddOffsetsToTxnRequestData()
+                .setTransactionalId(NAME)
+                .setProducerId(current.id())
+                .setProducerEpoch(current.epoch())
+                .setGroupId(NAME);
+        calls.atCoordinator(NAME, add, calls.version(0, 4));
+        TxnOffsetCommitRequestData commit = new TxnOffsetCommitRequestData()
+                .setTransactionalId(NAME)
+                .setProducerId(current.id())
+                .setProducerEpoch(current.epoch())
+                .setGroupId(NAME)
+                .setTopics(List.of(new TxnOffsetCommitRequestTopic()
+                        .setName(NAME)
+                        .setPartitions(List.of(new TxnOffsetCommitRequestPartition().setCommittedOffset(number)))));
+        calls.atCoordinator(NAME, commit, calls.version(0, 4));
+    }
+
+    private static void end(KafkaCalls calls, Identity current, boolean commit) {
+        EndTxnRequestData request = new EndTxnRequestData()
+                .setTransactionalId(NAME)
+                .setProducerId(current.id())
+                .setProducerEpoch(current.epoch())
+                .setCommitted(commit);
+        calls.atCoordinator(NAME, request, calls.version(0, 4));
     }
 
     @Override
@@ -181,14 +203,8 @@ public final class ExplicitTransactionWorkload implements Workload {
                 .skip(Math.max(0, records.size() - 1))
                 .map(StoredRecord::value)
                 .toList();
-        List<String> committed = calls
-                .router()
-                .retry(() -> calls.atCoordinator(
-                        NAME, services -> services.transactions().offsets(ADMIN, NAME)))
-                .committed()
-                .stream()
-                .map(offset -> offset.offset() + ".0")
-                .toList();
+        List<String> committed =
+                calls.committed(NAME).stream().map(offset -> offset + ".0").toList();
         require(
                 last.equals(committed),
                 "The last visible transaction is %s, but the group has the offset of %s.",

@@ -1,16 +1,11 @@
 package io.gq.simulation.workload.kafka;
 
 import static io.gq.simulation.workload.client.Checks.require;
-import static io.gq.simulation.workload.kafka.KafkaCalls.ADMIN;
 
-import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupSettings;
 import io.gq.core.TopicPartition;
-import io.gq.core.queue.Leased;
 import io.gq.core.service.KafkaGroupService;
-import io.gq.core.service.ShareGroupService;
-import io.gq.core.service.ShareGroupService.Acknowledgement;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.client.CallFailure;
@@ -30,19 +25,26 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 
 /** Members of a share group (KIP-932). Every record is delivered, and none again after its acceptance was acknowledged. */
 public final class ShareGroupWorkload implements Workload {
 
     private static final String NAME = "kafka-shares";
-    private static final Duration WAIT = Duration.ofSeconds(2);
 
     private final Stage stage;
     private final TopicPartition partition = new TopicPartition(NAME, 0);
     private final Set<Long> produced = new TreeSet<>();
     private final Set<Long> delivered = new HashSet<>();
     private final Map<Long, Long> acceptedNs = new HashMap<>();
-    private ShareGroupService.Partition shared;
+    private Topic topic;
 
     public ShareGroupWorkload(Stage stage) {
         this.stage = stage;
@@ -51,7 +53,7 @@ public final class ShareGroupWorkload implements Workload {
     @Override
     public void prepare() {
         Router router = Router.patient(stage);
-        shared = new ShareGroupService.Partition(KafkaCalls.id(Topic.create(router, NAME, 1, Map.of())), 0);
+        topic = Topic.create(router, NAME, 1, Map.of());
         KafkaCalls calls = new KafkaCalls(router);
         calls.configure(
                 NAME, new TreeMap<>(Map.of(GroupSettings.LOCK_DURATION, "3000", GroupSettings.DELIVERY_LIMIT, "25")));
@@ -108,30 +110,38 @@ public final class ShareGroupWorkload implements Workload {
         require(produced.isEmpty(), "The share group never delivered the offsets %s.", produced);
     }
 
-    private static List<ShareGroupService.Progress> progress(KafkaCalls calls) {
-        return calls.router()
-                .retry(() -> calls.atCoordinator(
-                        NAME, services -> services.groupProtocols().shares().progress(ADMIN, NAME)));
+    private static List<DescribeShareGroupOffsetsResponsePartition> progress(KafkaCalls calls) {
+        DescribeShareGroupOffsetsRequestData request = new DescribeShareGroupOffsetsRequestData()
+                .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(NAME)
+                        .setTopics(null)));
+        var response = (DescribeShareGroupOffsetsResponseData)
+                calls.router().retry(() -> calls.atCoordinator(NAME, request, 1));
+        return response.groups().get(0).topics().stream()
+                .flatMap(described -> described.partitions().stream())
+                .toList();
     }
 
     private final class Member {
 
         private final KafkaCalls calls;
-        private final ShareGroupService.Member self = new ShareGroupService.Member(NAME, Draw.uuid(stage.random()));
+        private final String id = Draw.uuid(stage.random());
+        private final ShareSession session;
         private int epoch;
 
         Member(KafkaCalls calls) {
             this.calls = calls;
+            this.session = new ShareSession(calls, topic, NAME, id);
         }
 
         boolean heartbeat() {
-            ShareGroupService.Heartbeat heartbeat =
-                    new ShareGroupService.Heartbeat(self, epoch, KafkaCalls.consumer(NAME), List.of(NAME));
+            ShareGroupHeartbeatRequestData request = new ShareGroupHeartbeatRequestData()
+                    .setGroupId(NAME)
+                    .setMemberId(id)
+                    .setMemberEpoch(epoch)
+                    .setSubscribedTopicNames(List.of(NAME));
             try {
-                epoch = calls.atCoordinator(
-                                NAME,
-                                services -> services.groupProtocols().shares().heartbeat(ADMIN, heartbeat))
-                        .epoch();
+                epoch = ((ShareGroupHeartbeatResponseData) calls.atCoordinator(NAME, request, 1)).memberEpoch();
                 return true;
             } catch (CallFailure e) {
                 e.expect(ErrorCode.UNKNOWN_MEMBER, ErrorCode.STALE_MEMBER_EPOCH);
@@ -145,11 +155,9 @@ public final class ShareGroupWorkload implements Workload {
                 heartbeat();
             }
             try {
-                List<Leased> ranges = acquire();
+                List<AcquiredRecords> ranges = acquire();
                 if (stage.running() && Draw.oneIn(stage.random(), 15)) {
-                    calls.atLeader(
-                            partition,
-                            services -> services.groupProtocols().shares().abandon(ADMIN, self));
+                    session.close();
                 } else {
                     ranges.forEach(this::acknowledge);
                 }
@@ -158,24 +166,12 @@ public final class ShareGroupWorkload implements Workload {
             }
         }
 
-        private List<Leased> acquire() {
+        private List<AcquiredRecords> acquire() {
             long invokeNs = stage.nanoTime();
-            ShareGroupService.Fetch fetch = new ShareGroupService.Fetch(self, Set.of(shared), 10, 1 << 20, WAIT);
-            List<Leased> ranges = calls.atLeader(
-                    partition,
-                    services -> services.groupProtocols()
-                            .shares()
-                            .acquire(ADMIN, fetch)
-                            .thenApply(acquired -> {
-                                BrokerException failure = acquired.failures().get(shared);
-                                if (failure != null) {
-                                    throw failure;
-                                }
-                                return acquired.records().getOrDefault(shared, List.of());
-                            }));
-            for (Leased range : ranges) {
-                stage.note("acquired [" + range.from() + ", " + range.to() + ")");
-                for (long offset = range.from(); offset < range.to(); offset++) {
+            List<AcquiredRecords> ranges = session.acquire();
+            for (AcquiredRecords range : ranges) {
+                stage.note("acquired " + range.firstOffset() + " to " + range.lastOffset());
+                for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
                     require(
                             acceptedNs.getOrDefault(offset, Long.MAX_VALUE) > invokeNs,
                             "Offset %s was delivered after it was accepted.",
@@ -186,16 +182,15 @@ public final class ShareGroupWorkload implements Workload {
             return ranges;
         }
 
-        private void acknowledge(Leased range) {
-            Acknowledgement.Type type = stage.running() && Draw.oneIn(stage.random(), 4)
-                    ? Draw.oneOf(stage.random(), List.of(Acknowledgement.Type.values()))
-                    : Acknowledgement.Type.ACCEPT;
-            List<Acknowledgement> all = List.of(new Acknowledgement(range.from(), range.to(), type));
-            calls.atLeader(
-                    partition, services -> services.groupProtocols().shares().acknowledge(ADMIN, self, shared, all));
-            stage.note("acknowledged " + all);
-            if (type == Acknowledgement.Type.ACCEPT) {
-                LongStream.range(range.from(), range.to()).forEach(offset -> acceptedNs.put(offset, stage.nanoTime()));
+        private void acknowledge(AcquiredRecords range) {
+            AcknowledgeType type = stage.running() && Draw.oneIn(stage.random(), 4)
+                    ? Draw.oneOf(stage.random(), List.of(AcknowledgeType.values()))
+                    : AcknowledgeType.ACCEPT;
+            session.acknowledge(range, type);
+            stage.note("acknowledged " + range.firstOffset() + " to " + range.lastOffset() + " with " + type);
+            if (type == AcknowledgeType.ACCEPT) {
+                LongStream.rangeClosed(range.firstOffset(), range.lastOffset())
+                        .forEach(offset -> acceptedNs.put(offset, stage.nanoTime()));
             }
         }
     }
