@@ -309,6 +309,17 @@ final class RatisGroupTest {
     }
 
     @Test
+    void shouldNotStandIfItCannotStoreItsVote() throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            replica.host.featureLevel = 2; // without the write-ahead log, a vote goes to the group's own file
+            replica.append(replica.leader(LoneReplica.SECOND, 1).append(null, 0, "a"));
+            Files.createDirectory(replica.host.groupDirectory(replica.group).resolve("current/raft-meta.tmp"));
+
+            assertThat(replica.host.group(replica.group).startElection()).isFalse();
+        }
+    }
+
+    @Test
     void shouldKnowLessOfWhatIsCommittedAfterARestart() throws Exception {
         try (LoneReplica replica = new LoneReplica(directory)) {
             FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);

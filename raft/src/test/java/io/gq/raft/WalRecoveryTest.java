@@ -101,6 +101,19 @@ final class WalRecoveryTest {
     }
 
     @Test
+    void shouldFailToStartWithAnIoErrorIfItCannotDistrustItsReplicas() throws Exception {
+        appendVoteAndLosePower();
+        Directories.delete(DISK, raft.resolve("wal"));
+        Path obstacle = Files.createDirectory(raft.resolve("registry").resolve(replica.group + ".tmp"));
+
+        assertThatThrownBy(replica.host::start).isInstanceOf(IOException.class);
+
+        Files.delete(obstacle);
+        replica.host.start();
+        assertThat(replica.host.raft.presence(replica.group)).isEqualTo(Presence.DISTRUSTED);
+    }
+
+    @Test
     void shouldWriteNoneBeforeAnUpgradeIsFinalized() throws Exception {
         replica.host.featureLevel = 2;
         FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);
