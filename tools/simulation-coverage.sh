@@ -5,15 +5,21 @@ set -euo pipefail
 
 case ${1:---help} in
   -h | --help)
-    echo "usage: simulation-coverage.sh OPTION..."
+    echo "usage: simulation-coverage.sh [--add] OPTION..."
     echo "Takes the options of simulate.sh, such as --seeds 1-100. The report is written to target/simulation-coverage."
+    echo "With --add, the report also counts the earlier runs, so that it can cover seeds with and without --raft."
     exit 0
     ;;
 esac
 
 out=$GQ_ROOT/target/simulation-coverage
 version=$(sed -n '/jacoco-maven-plugin/{n;s/.*<version>\(.*\)<\/version>.*/\1/p}' "$GQ_ROOT/pom.xml")
-rm -rf "$out"
+if [ "$1" = --add ]; then
+  shift
+  [ -f "$out/jacoco.exec" ] || fail "--add needs an earlier run, but $out/jacoco.exec does not exist"
+else
+  rm -rf "$out"
+fi
 for artifact in "org.jacoco.agent:$version:jar:runtime" "org.jacoco.cli:$version:jar:nodeps"; do
   (cd "$GQ_ROOT" && mvn -q -B -N dependency:copy -Dartifact="org.jacoco:$artifact" -DoutputDirectory="$out" -Dmdep.stripVersion) >&2
 done
@@ -24,15 +30,15 @@ GQ_JAVA_OPTS="-javaagent:$out/org.jacoco.agent-runtime.jar=destfile=$out/jacoco.
 [ "$status" -le 1 ] || exit "$status"
 
 inputs=()
-for module in broker controller coordinator partition raft; do
+for module in broker controller coordinator kafka partition raft; do
   inputs+=(--classfiles "$GQ_ROOT"/tests/simulation/target/lib/gq-"$module"-*.jar --sourcefiles "$GQ_ROOT/$module/src/main/java")
 done
 java -jar "$out/org.jacoco.cli-nodeps.jar" report "$out/jacoco.exec" "${inputs[@]}" --csv "$out/classes.csv" --html "$out/html" --quiet
 
 # The simulation replaces these classes, or never starts them: the command lines, the real threads, disk and network.
-replaced='^io.gq.broker.verify,|,(Main|DevCommand|VerifyMain|BrokerRuns|EmbeddedBroker|LoneBroker|MovableTime|LoggingSetup|CountedRollingPolicy'
+replaced='^io.gq.(broker.verify|kafka.source),|,(Main|DevCommand|VerifyMain|BrokerRuns|EmbeddedBroker|LoneBroker|MovableTime|LoggingSetup|CountedRollingPolicy'
 replaced+='|PartitionJsonEncoder|YamlSettings|RuntimeThreads|TcpNetwork|FreePorts|NettyConnector|NettyServers|TlsContexts|ReloadingSslContext'
-replaced+='|LocalDisk|DirectoryDisk|DirectoryLock|StoppedDirectory|AuditFile|NodeKafka)([.].*)?$'
+replaced+='|LocalDisk|DirectoryDisk|DirectoryLock|StoppedDirectory|AuditFile)([.].*)?$'
 awk -F, -v replaced="$replaced" '
   function count(name) { lines[name] += $8 + $9; covered[name] += $9 }
   NR > 1 {

@@ -27,6 +27,9 @@ final class LedgerGroup {
     /** Nodes that the leader may still list, even if they have lost their disks. */
     final Set<NodeId> leaving = new HashSet<>();
 
+    /** Nodes whose replicas are about to be distrusted without cause, and recovered. */
+    final Set<NodeId> suspects = new HashSet<>();
+
     boolean deleted;
 
     private final World world;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Does at random moments what brokers do for a reason: it moves leaders and replicas, forces elections, and replaces groups. */
+/** Does at random moments what brokers do for a reason: it moves leaders and replicas, forces elections, recovers replicas and replaces groups. */
 final class LedgerOperator {
 
     private static final int VOTERS_MIN = 3;
@@ -42,7 +42,7 @@ final class LedgerOperator {
 
     private void act(LedgerGroup group, LedgerServer server) {
         NodeId node = server.node();
-        int choice = random.nextInt(20);
+        int choice = random.nextInt(22);
         if (choice < 3) {
             cluster.campaign(group, server);
         } else if (choice < 5) {
@@ -57,6 +57,9 @@ final class LedgerOperator {
             cluster.leader(group).ifPresent(leader -> cluster.expectReaders(group, leader, node));
         } else if (choice < 19) {
             move(group, node);
+        } else if (choice < 21) {
+            cluster.note(group.id, "is distrusted and recovered on broker " + node);
+            group.suspects.add(node);
         } else {
             cluster.note(group.id, "is deleted");
             group.deleted = true;

@@ -7,16 +7,21 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.Leadership;
+import io.gq.core.replication.LogTail;
+import io.gq.core.replication.PayloadExtent;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.AddressBook;
 import io.gq.raft.GroupListener;
 import io.gq.raft.GroupReplica;
+import io.gq.raft.PayloadExamination;
 import io.gq.raft.RaftEnvironment;
 import io.gq.raft.RaftHost;
 import io.gq.raft.RaftNode;
 import io.gq.raft.StateMachineFactory;
+import io.gq.raft.StoredGroups;
 import io.gq.raft.disk.Directories;
 import io.gq.simulation.machine.Machine;
 import io.gq.simulation.machine.Machines;
@@ -38,7 +43,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One machine's program in the Raft test: a Raft server, whose replicas a {@link ReplicaKeeper} opens, repairs and deletes. */
-final class LedgerServer implements Machine.Program, StateMachineFactory, GroupListener {
+final class LedgerServer implements Machine.Program, StateMachineFactory, PayloadExamination, GroupListener {
 
     private static final int PORT = 8001;
     private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(200);
@@ -91,6 +96,9 @@ final class LedgerServer implements Machine.Program, StateMachineFactory, GroupL
                 machine.host().address(),
                 PORT,
                 Optional.empty());
+        if (Draw.oneIn(cluster.world.random(), 2)) {
+            verify(node);
+        }
         Machines machines = cluster.machines;
         RaftHost started = new WatchedRaft(
                         machines, machine, process, machines.ioThreads(machine.host(), process, plan.loops()))
@@ -107,6 +115,21 @@ final class LedgerServer implements Machine.Program, StateMachineFactory, GroupL
                 }
             }
         });
+    }
+
+    private void verify(RaftNode node) throws IOException {
+        try {
+            new Verification(
+                            new StoredGroups(disk.files(), node.directory(), node.storedLevel(), cluster.plan.config()),
+                            this)
+                    .run();
+        } catch (DamagedReplicaException e) {
+            disk.damaged("verification: " + e.getMessage());
+        }
+    }
+
+    boolean mayBeCorrupt() {
+        return disk.mayBeCorrupt();
     }
 
     private RaftEnvironment environment(SimulatedProcess process) {
@@ -214,6 +237,11 @@ final class LedgerServer implements Machine.Program, StateMachineFactory, GroupL
     @Override
     public StateMachine create(GroupId group) {
         return new Ledger(cluster.group(group), disk.files(), LEDGERS.resolve(group.toString()));
+    }
+
+    @Override
+    public PayloadExtent examine(GroupId group, LogTail tail) throws IOException, DamagedReplicaException {
+        return new PayloadExtent(create(group).open(tail), tail.endIndex(), 0, 0);
     }
 
     @Override

@@ -6,12 +6,16 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
+import io.gq.raft.Distrust;
 import io.gq.raft.GroupReplica;
+import io.gq.raft.GroupTrust;
 import io.gq.raft.Presence;
 import io.gq.raft.RaftHost;
 import io.gq.simulation.world.Draw;
 import io.gq.simulation.world.SimulatedProcess;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -19,6 +23,8 @@ import java.util.function.Function;
 
 /** Keeps one replica where its group belongs, by the same steps as a broker's reconciler: it founds, opens, rejoins or leaves. */
 final class ReplicaKeeper {
+
+    private static final Distrust SUSPICION = new Distrust(false, "it is only suspected");
 
     private final LedgerCluster cluster;
     private final LedgerGroup group;
@@ -44,7 +50,7 @@ final class ReplicaKeeper {
         boolean wanted = group.belongsOn(self.node());
         if (working
                 || (wanted
-                        ? member && host.group(group.id).isPresent()
+                        ? member && host.group(group.id).isPresent() && !group.suspects.contains(self.node())
                         : gone && !group.leaving.contains(self.node()))) {
             return;
         }
@@ -60,7 +66,7 @@ final class ReplicaKeeper {
                     leave();
                     gone = true;
                 }
-            } catch (BrokerException e) {
+            } catch (BrokerException | UncheckedIOException e) {
                 note("tries again: " + e.getMessage());
             }
             working = false;
@@ -68,6 +74,7 @@ final class ReplicaKeeper {
     }
 
     private void open() {
+        recoverIfSuspected();
         Presence presence = host.presence(group.id);
         if (presence == Presence.NONE && group.founders.contains(self) && !group.departed.contains(self)) {
             found();
@@ -82,6 +89,21 @@ final class ReplicaKeeper {
         host.openEmpty(group.id, dismissal, server);
         boolean learner = group.learners.contains(self.node());
         ask(leader -> learner ? leader.admitLearner(self, TIMEOUT) : leader.admit(self, TIMEOUT));
+    }
+
+    /** An operator's recovery may give up only what is corrupt. On an intact disk, all invariants must therefore survive it. */
+    private void recoverIfSuspected() {
+        GroupTrust trust = host.distrusted();
+        if (group.suspects.remove(self.node()) && host.presence(group.id) == Presence.PRESENT) {
+            host.close(group.id);
+            trust.add(group.id, SUSPICION);
+        }
+        if (trust.why(group.id).equals(Optional.of(SUSPICION)) && !server.mayBeCorrupt()) {
+            LogPosition last = trust.holding(group.id, server).last();
+            trust.trust(group.id, last, server);
+            note("is trusted again up to " + last);
+            process.world().trace().reached("ledger: a replica was recovered");
+        }
     }
 
     /** Every founder tries to lead the first term, although only the first may. */

@@ -78,6 +78,10 @@ public final class SimulatedDisk implements NodeDisk {
         mayBeCorrupt = true;
     }
 
+    public boolean mayBeCorrupt() {
+        return mayBeCorrupt;
+    }
+
     /** Ends all planned and lasting failures of writes. */
     void repair() {
         files.cancelFaults();
@@ -151,7 +155,7 @@ public final class SimulatedDisk implements NodeDisk {
     }
 
     /** A replica found its files corrupt, which only certain faults of the disk may cause. */
-    void damaged(String what) {
+    public void damaged(String what) {
         world.trace().reached("disk: a corrupt replica was found");
         if (!mayBeCorrupt) {
             world.fail(
