@@ -19,7 +19,6 @@ import io.gq.proto.v1.TopicInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -146,10 +145,8 @@ class TieredOperationsTest {
     @Test
     void shouldReportAnOutageInTheStatusTheMetricsAndTheDoctor() throws IOException {
         evicted("outage");
-        Path mounted = folder.resolve("mounted");
-        Files.move(cluster.store, mounted);
-        Files.createDirectory(cluster.store);
-        try {
+        MountPoint unmounted = MountPoint.unmount(cluster.store);
+        try (unmounted) {
             cluster.produce("outage", RECORDS, 2 * RECORDS);
 
             await().atMost(PATIENCE).untilAsserted(() -> {
@@ -162,8 +159,6 @@ class TieredOperationsTest {
             assertThat(output(cluster.admin.run("verify", "outage"), 1))
                     .contains("NOT VERIFIED: Cannot list")
                     .doesNotContain("DAMAGED");
-        } finally {
-            Files.move(mounted, cluster.store, StandardCopyOption.ATOMIC_MOVE);
         }
         await().atMost(PATIENCE).until(() -> sum("gq_tier_failing_partitions") == 0);
     }

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -228,12 +227,9 @@ class TieredStorageTest {
     void shouldRenewTheMarkerAndEvictWhileOnlyTheControllersLeaderLacksTheStore() throws IOException {
         int controller = cluster.client.admin().describeCluster().controller();
         FixtureBroker unmounted = cluster.brokers.node(controller);
-        cluster.topics.create("forwarded", 1, 3, EAGER);
+        TopicInfo topic = cluster.topics.create("forwarded", 1, 3, EAGER);
         String other = String.valueOf(controller % 3 + 1);
-        Path mount = TieredCluster.mount(cluster.store, unmounted);
-        Files.delete(mount);
-        Files.createDirectory(mount);
-        try {
+        try (MountPoint mountPoint = MountPoint.unmount(TieredCluster.mount(cluster.store, unmounted))) {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(unmounted.metric("gq_tier_marker_mismatch"))
                             .contains(1.0));
@@ -247,10 +243,7 @@ class TieredStorageTest {
 
             cluster.awaitEvicted("forwarded");
             assertThat(cluster.client.admin().describeCluster().controller()).isEqualTo(controller);
-            assertThat(mount).isEmptyDirectory();
-        } finally {
-            Files.delete(mount);
-            Files.createSymbolicLink(mount, cluster.store);
+            mountPoint.assertUnused(topic, 0, 1);
         }
         await().atMost(PATIENCE)
                 .untilAsserted(() ->
@@ -273,17 +266,15 @@ class TieredStorageTest {
 
     @Test
     void shouldKeepProducersAndQueuesRunningWhileTheStoreIsUnmounted() throws IOException {
-        evicted("outage", 300);
+        TopicInfo topic = evicted("outage", 300);
         cluster.client
                 .queues()
                 .create(NewQueue.builder("live")
                         .topic("outage")
                         .fromStart(false)
                         .build());
-        Path mounted = folder.resolve("mounted");
-        Files.move(cluster.store, mounted);
-        Files.createDirectory(cluster.store);
-        try (QueueConsumer worker = cluster.client.queueConsumer("live").build()) {
+        try (MountPoint mountPoint = MountPoint.unmount(cluster.store);
+                QueueConsumer worker = cluster.client.queueConsumer("live").build()) {
             cluster.produce("outage", 300, 800);
             Set<Long> offsets = new HashSet<>();
             await().pollInSameThread().atMost(PATIENCE).until(() -> {
@@ -296,13 +287,11 @@ class TieredStorageTest {
             await().atMost(PATIENCE)
                     .until(() -> cluster.brokers.brokers().stream()
                             .anyMatch(broker -> broker.output().contains("does not find the cluster's marker")));
-            assertThat(cluster.store).isEmptyDirectory();
+            mountPoint.assertUnused(topic, 300, 3);
             try (SdkReaders readers = new SdkReaders(cluster, "outage")) {
                 readers.awaitWarnings("does not find the cluster's marker");
                 assertThat(readers.failures).isEmpty();
             }
-        } finally {
-            Files.move(mounted, cluster.store, StandardCopyOption.ATOMIC_MOVE);
         }
 
         cluster.awaitEvicted("outage");
