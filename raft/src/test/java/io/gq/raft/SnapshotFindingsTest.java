@@ -456,6 +456,29 @@ final class SnapshotFindingsTest {
         }
     }
 
+    /** As a leader, the replica would send those entries to others, in place of the committed ones. */
+    @Test
+    void shouldDropADivergentLogThatEndsAtASnapshotWhichWasNeverLoaded() throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            replica.append(replica.leader(LoneReplica.SECOND, 1).append(null, 0, "a", "lost", "lost"));
+            FakeLeader next = replica.leader(LoneReplica.THIRD, 2);
+            replica.host.fetcher = (group, from, held) -> SnapshotConfiguration.before(
+                    FakeLeader.configuration(0, replica.founders()), frames(new LogPosition(2, 2), "a", "b"));
+            replica.gated().installSnapshot(next.notice(TermIndex.valueOf(2, 3)));
+            await().until(() ->
+                    replica.find(replica.group).orElseThrow().machine().copy().waitsToBeLoaded());
+            replica.host.stop();
+
+            replica.host.start();
+            replica.host.open(replica.group, List.of());
+
+            assertThat(replica.append(next.append(TermIndex.valueOf(2, 2), 3, "c"))
+                            .getResult())
+                    .isEqualTo(AppendResult.SUCCESS);
+            assertThat(replica.log().getStartIndex()).isEqualTo(3);
+        }
+    }
+
     @Test
     void shouldCloseSoonWhenACopyIsRunning() throws Exception {
         try (LoneReplica replica = new LoneReplica(directory)) {
@@ -628,6 +651,10 @@ final class SnapshotFindingsTest {
     }
 
     private static SnapshotReader frames(long index, String... words) throws IOException {
+        return frames(new LogPosition(1, index), words);
+    }
+
+    private static SnapshotReader frames(LogPosition position, String... words) throws IOException {
         Path scratch = java.nio.file.Files.createTempDirectory("toy");
         try (ToyMachine machine = new ToyMachine(scratch)) {
             machine.open(io.gq.core.replication.LogTail.EMPTY);
@@ -636,7 +663,7 @@ final class SnapshotFindingsTest {
                 machine.apply(new io.gq.core.replication.Entry(
                         1, i, entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
             }
-            machine.skip(new LogPosition(1, index));
+            machine.skip(position);
             return machine.snapshot(machine.held());
         } catch (io.gq.core.replication.DamagedReplicaException e) {
             throw new IOException(e);

@@ -74,7 +74,9 @@ public final class RecoveredLog {
 
     /**
      * Makes the files fit the machine's checkpoint. It repairs the stored configuration, and deletes the files that the log cannot continue:
-     * all of them if it ends before the checkpoint, and an open one without entries.
+     * all of them unless it holds the checkpoint's entry or starts after it, and an open one without entries.
+     *
+     * @throws DamagedReplicaException also if the log continues after an entry that the checkpoint has replaced
      */
     public void continueFrom(LogPosition checkpoint) throws IOException, DamagedReplicaException {
         ConfigurationFile configuration = new ConfigurationFile(files, directory);
@@ -83,13 +85,26 @@ public final class RecoveredLog {
         configuration.restoreFromLog(configurations, checkpoint);
         tail = LogTail.EMPTY;
         TermIndex last = entries.last();
-        if (last != null && last.getIndex() >= checkpoint.index()) {
+        if (last != null && last.getIndex() >= checkpoint.index() && !endsInReplacedEntry(last, checkpoint)) {
             RaftLogFiles.deleteFrom(files, directory, last.getIndex() + 1);
         } else {
             entries.clear();
             configurations.clear();
             RaftLogFiles.deleteFrom(files, directory, 0);
         }
+    }
+
+    /** A snapshot was installed over a former leader's entries, and the replica was closed before it had purged them. */
+    private boolean endsInReplacedEntry(TermIndex last, LogPosition checkpoint) throws DamagedReplicaException {
+        LogFile file = entries.find(checkpoint.index());
+        if (file == null || file.term(checkpoint.index()) == checkpoint.term()) {
+            return false;
+        }
+        if (last.getIndex() > checkpoint.index()) {
+            throw new DamagedReplicaException("the Raft log has an entry of term " + file.term(checkpoint.index())
+                    + " in place of the checkpoint " + checkpoint);
+        }
+        return true;
     }
 
     LogEntries entries() {

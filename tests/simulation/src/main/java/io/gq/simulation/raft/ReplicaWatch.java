@@ -211,7 +211,7 @@ final class ReplicaWatch {
     /** @param term in which this replica leads, or did before this event */
     private void checkCommit(long term) {
         LoggedEntry known = at(Math.min(commitIndex, history.commitIndex()));
-        if (known != null) {
+        if (known != null && known.position.index() > log.getSnapshotIndex()) { // a snapshot replaces the others
             history.checkCommitted(self, known);
         }
         if (commitIndex <= history.commitIndex()) {
