@@ -341,29 +341,14 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (read.isEmpty() && entries.slow()) {
             window.delay(link.nanoTime(), 1);
         }
-        return isJoint(read) ? flushed(read) : read;
-    }
-
-    private boolean isJoint(List<LogEntryProto> read) {
-        // Ratis appends the entry before it adopts the configuration.
-        for (LogEntryProto entry : read) {
-            if (entry.getConfigurationEntry().getOldPeersCount() > 0) {
-                return true;
-            }
+        long limit = JointLimit.of(getServer(), getFollowerId(), read, rounds);
+        if (limit == JointLimit.NONE) {
+            return read;
         }
-        return !getServer().getRaftConf().getPreviousPeers().isEmpty();
-    }
-
-    /**
-     * A voter that is leaving cannot campaign. If its log were longer than that of a leader that crashed, it would also deny that leader
-     * the vote that the joint configuration needs.
-     */
-    private List<LogEntryProto> flushed(List<LogEntryProto> read) {
-        long flushIndex = getRaftLog().getFlushIndex();
-        List<LogEntryProto> flushed =
-                read.stream().filter(entry -> entry.getIndex() <= flushIndex).toList();
-        holdingBack = flushed.isEmpty();
-        return flushed;
+        List<LogEntryProto> allowed =
+                read.stream().filter(entry -> entry.getIndex() <= limit).toList();
+        holdingBack = allowed.isEmpty();
+        return allowed;
     }
 
     /** On the event loop only what is there at once, or nearly; what is not is read in the pool, in the next turn. */

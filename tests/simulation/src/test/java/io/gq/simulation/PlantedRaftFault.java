@@ -61,7 +61,17 @@ enum PlantedRaftFault {
             "io/gq/raft/SnapshotNotice",
             "first.equals(log.getTermIndex(first.getIndex()))",
             "log.getTermIndex(first.getIndex()) != null",
-            "declined a snapshot");
+            "declined a snapshot"),
+    LEAVING_VOTER_CLOSES_AT_ITS_TIMEOUT(
+            "org/apache/ratis/server/impl/Ballot",
+            "members.containsInConf(self) || isLeaving()",
+            "members.containsInConf(self)",
+            "has no leader"),
+    LEAVING_VOTER_GETS_AHEAD(
+            "io/gq/raft/leader/JointLimit",
+            "if (remaining.contains(follower))",
+            "if (follower != null)",
+            "has no leader");
 
     private final String className;
     private final String right;

@@ -43,7 +43,12 @@ final class Ballot {
 
     /** Decides a round in which there is nobody to ask. */
     synchronized @Nullable Result open() {
-        return members.containsInConf(self) ? ifComplete() : decide(Verdict.DISMISSED, term);
+        return members.containsInConf(self) || isLeaving() ? ifComplete() : decide(Verdict.DISMISSED, term);
+    }
+
+    /** Such a voter cannot win. It asks everybody, because its vote may be needed until a leader responds that it is dismissed. */
+    private boolean isLeaving() {
+        return members.containsInOldConf(self) && !members.containsInConf(self);
     }
 
     synchronized @Nullable Result count(RaftPeerId voter, RequestVoteReplyProto reply) {
@@ -53,6 +58,9 @@ final class Ballot {
         }
         if (reply.getTerm() > term) {
             return decide(Verdict.LOST, reply.getTerm());
+        }
+        if (isLeaving()) {
+            return ifComplete();
         }
         if (reply.getServerReply().getSuccess() && (countsEmptyLogs || !hasEmptyLog(reply))) {
             granted.add(voter);
@@ -83,7 +91,8 @@ final class Ballot {
 
     /** The only voter of a group that is gaining its second has every committed entry, and nobody can win without its vote. */
     private @Nullable Result end(Verdict otherwise) {
-        return decide(members.hasMajority(granted, self) || members.isSingleMode(self) ? Verdict.WON : otherwise, term);
+        boolean won = !isLeaving() && (members.hasMajority(granted, self) || members.isSingleMode(self));
+        return decide(won ? Verdict.WON : otherwise, term);
     }
 
     private @Nullable Result decide(Verdict verdict, long highestTerm) {

@@ -83,7 +83,9 @@ final class PooledRole extends RoleInfo {
     @Override
     void startLeaderElection(RaftServerImpl server, boolean force) {
         if (!electionsPaused && !VotingRights.isSuspended(server)) {
-            begin(candidate, new PooledElection(server, runtime, force)).start();
+            boolean canWin = server.getRaftConf().containsInConf(server.getId());
+            begin(candidate, new PooledElection(server, runtime, force && canWin))
+                    .start();
         }
     }
 

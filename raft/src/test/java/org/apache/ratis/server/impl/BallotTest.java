@@ -85,6 +85,24 @@ final class BallotTest {
     }
 
     @Test
+    void shouldOnlyAskWhetherItIsDismissedWhileItLeaves() {
+        RaftConfigurationImpl.Builder joint =
+                members(2, 3, 4).setOldConf(members(1, 2, 3, 4).build());
+        Ballot leaderless = ballot(joint);
+        Ballot led = ballot(joint);
+
+        assertThat(leaderless.open()).isNull();
+        assertThat(leaderless.count(id(2), vote(true))).isNull();
+        assertThat(leaderless.count(id(3), vote(true))).isNull();
+        assertThat(leaderless.count(id(4), vote(true))).isEqualTo(LOST);
+        assertThat(led.count(id(2), vote(false))).isNull();
+        assertThat(led.count(id(3), vote(false))).isNull();
+        assertThat(led.count(
+                        id(4), vote(false).toBuilder().setShouldShutdown(true).build()))
+                .isEqualTo(new Result(Verdict.DISMISSED, TERM));
+    }
+
+    @Test
     void shouldBeDismissedIfItIsNoMember() {
         Result dismissed = new Result(Verdict.DISMISSED, TERM);
         RequestVoteReplyProto leave =

@@ -79,7 +79,7 @@ final class LedgerOperator {
     }
 
     /** A voter leaves only a group that has all of its voters. One more could be damaged meanwhile, and the rest must remain a majority. */
-    private void move(LedgerGroup group, NodeId node) {
+    void move(LedgerGroup group, NodeId node) {
         if (group.learners.remove(node)) {
             group.leaving.add(node);
             onLeader(group, "dismisses the learner " + node, leader -> leader.dismiss(node, TIMEOUT));

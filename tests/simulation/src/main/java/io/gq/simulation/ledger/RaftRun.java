@@ -51,6 +51,24 @@ public final class RaftRun {
         clients.stop();
         process.world().trace().note("FAULT", "the faults are over");
 
+        awaitRecovery();
+        for (LedgerGroup group : cluster.liveGroups()) {
+            cluster.leader(group)
+                    .ifPresent(leader -> new FailoverDrill(cluster, operator, process)
+                            .run(group, leader, () -> awaitSuccessor(group, leader)));
+            awaitRecovery();
+        }
+    }
+
+    private void awaitSuccessor(LedgerGroup drilled, LedgerServer leader) {
+        await(
+                "has no leader other than " + leader.node(),
+                LEADER_MAX,
+                group -> !group.equals(drilled)
+                        || cluster.servers.stream().anyMatch(server -> !server.equals(leader) && server.leads(group)));
+    }
+
+    private void awaitRecovery() {
         await("has no leader", LEADER_MAX, group -> cluster.leader(group).isPresent());
         await("lacks a member", REPAIR_MAX, cluster::isComplete);
         await(
