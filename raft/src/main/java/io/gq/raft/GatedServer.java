@@ -110,7 +110,7 @@ final class GatedServer implements InvocationHandler {
             throws IOException {
         return request.getEntriesCount() == 0
                 ? PooledDivision.inPlace(group.division(), () -> server.appendEntriesAsync(request))
-                : server.appendEntriesAsync(request);
+                : RepeatedAppends.append(group.division(), request, server::appendEntriesAsync);
     }
 
     /**

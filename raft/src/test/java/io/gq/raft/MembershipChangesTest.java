@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
@@ -57,6 +59,26 @@ final class MembershipChangesTest {
             cluster.awaitWords(group, List.of("a", "b"));
             assertThat(cluster.awaitLeader(group).group(group).members().voters())
                     .containsExactlyInAnyOrderElementsOf(cluster.peers());
+        }
+    }
+
+    /** After a lost response, the leader starts again from the first entry that it has not seen acknowledged. */
+    @Test
+    void shouldKeepALaterConfigurationWhenAnAppendIsRepeated() throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);
+            List<PeerId> remaining = List.of(replica.host.self, LoneReplica.SECOND);
+            replica.append(leader.append(null, List.of(FakeLeader.configuration(0, replica.founders())), -1));
+            AppendEntriesRequestProto repeated = leader.append(TermIndex.valueOf(1, 0), 1, "a");
+            replica.append(repeated);
+            replica.append(leader.append(TermIndex.valueOf(1, 1), List.of(FakeLeader.configuration(2, remaining)), -1));
+
+            AppendEntriesReplyProto reply = replica.append(repeated);
+
+            assertThat(reply.getServerReply().getSuccess()).isTrue();
+            assertThat(reply.getMatchIndex()).isOne();
+            assertThat(replica.host.group(replica.group).members().voters())
+                    .containsExactlyInAnyOrderElementsOf(remaining);
         }
     }
 
