@@ -101,7 +101,7 @@ public final class LogSalvage {
             }
         }
         LogEntryProto committed = new ConfigurationFile(files, directory).read().orElse(null);
-        if (committed != null && committed.getIndex() > index) {
+        if (committed != null && committed.getIndex() >= index) {
             inForce = committed.getConfigurationEntry();
         }
         return inForce == null

@@ -55,7 +55,7 @@ public final class RaftRun {
         for (LedgerGroup group : cluster.liveGroups()) {
             cluster.leader(group)
                     .ifPresent(leader -> new FailoverDrill(cluster, operator, process)
-                            .run(group, leader, () -> awaitSuccessor(group, leader)));
+                            .run(group, leader, lost -> awaitSuccessor(group, lost)));
             awaitRecovery();
         }
     }
