@@ -65,6 +65,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
     private final NavigableMap<Long, LogEntryProto> expected = new TreeMap<>();
     private int featureLevel = Feature.LEVEL_KNOWN;
     private long checkpointIndex = -1;
+    private long checkpointTerm = 1;
     private long term = 1;
     private WriteAheadLog wal;
     private GroupLog log;
@@ -122,12 +123,16 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
             expected.tailMap(index).clear();
         } else if (seeds.oneIn(20)) {
             checkpointIndex += seeds.between(0, uncommitted);
+            if (expected.containsKey(checkpointIndex)) {
+                checkpointTerm = expected.get(checkpointIndex).getTerm();
+            }
             var unused = log.purge(checkpointIndex);
             assertThat(log.getStartIndex()).isLessThanOrEqualTo(checkpointIndex + 1);
             expected.headMap(log.getStartIndex() < 0 ? next : log.getStartIndex())
                     .clear();
         } else if (seeds.oneIn(40)) {
             checkpointIndex = next + seeds.between(0, 5);
+            checkpointTerm = term;
             var unused = log.onSnapshotInstalled(checkpointIndex);
             expected.clear();
         } else if (seeds.oneIn(25)) {
@@ -264,7 +269,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
         RecoveredLog recovered = RecoveredLog.read(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, true, disk);
         wal.ends()
                 .checkLog(new GroupId(new UUID(1, 2)), Math.max(recovered.tail().endIndex(), checkpointIndex + 1));
-        recovered.continueFrom(new LogPosition(term, checkpointIndex));
+        recovered.continueFrom(new LogPosition(checkpointTerm, checkpointIndex));
         GroupLogFiles files = new GroupLogFiles(
                 new GroupId(new UUID(1, 2)),
                 disk,
