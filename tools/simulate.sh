@@ -16,7 +16,7 @@ history. The first run builds the project.
   --raft       Run only Raft servers, with more faults, elections and membership changes than brokers have.
   --help-all   Describe all options, and list the workloads and faults.
 
-Exit codes: 0 every seed passed; 1 a seed failed; 2 usage error; 4 the build or the tool failed.
+Exit codes: 0 every seed passed; 1 a seed failed; 2 usage error; 4 the build or the tool failed; 130 interrupted.
 U
     exit 0
     ;;
@@ -26,7 +26,7 @@ built=$GQ_ROOT/tests/simulation/target
 mark=$built/built
 changed() { find "$GQ_ROOT"/*/src/main "$GQ_ROOT"/tests/simulation/src/main -type f -newer "$mark" 2> /dev/null | head -n 1; }
 if [ ! -d "$built/lib" ] || [ ! -e "$mark" ] || [ -n "$(changed)" ]; then
-  command -v mvn > /dev/null || fail "Maven is needed to build tests/simulation, but mvn is not on the PATH"
+  command -v mvn > /dev/null || { say "Maven is needed to build tests/simulation, but mvn is not on the PATH"; exit 4; }
   say "building tests/simulation ..."
   # shellcheck disable=SC2086  # meant to be split
   (cd "$GQ_ROOT" && mvn -q -B -DskipTests -Djacoco.skip ${GQ_MVN_OPTS:-} -pl tests/simulation -am package) >&2 || { say "the build failed"; exit 4; }

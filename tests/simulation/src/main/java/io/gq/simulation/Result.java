@@ -52,8 +52,10 @@ record Result(
         Matcher group = GROUP.matcher(String.valueOf(failure.getMessage()));
         String subject = group.find() ? group.group(1) : "";
         String ratisName = subject.substring(subject.lastIndexOf('-') + 1).toUpperCase(Locale.ROOT);
-        List<String> lines = world.trace().recentLines().stream()
-                .filter(line -> line.contains(subject) || line.contains(ratisName) || line.contains(" FAULT "))
+        List<String> lines = world
+                .trace()
+                .recentLines(line -> line.contains(subject) || line.contains(ratisName) || line.contains(" FAULT "))
+                .stream()
                 .map(line -> line.replace(" group=" + subject + " ", " "))
                 .toList();
         return lines.subList(Math.max(0, lines.size() - LAST_EVENTS), lines.size());

@@ -35,7 +35,12 @@ import picocli.CommandLine.Spec;
         description =
                 "Runs three to five brokers in one process, on simulated clocks, disks and networks, under faults. The same seed and options give the same history.",
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:Every seed passed.", "1:A seed failed.", "2:Usage error.", "4:The build or the tool failed."
+        exitCodeList = {
+            "0:Every seed passed.",
+            "1:A seed failed.",
+            "2:Usage error.",
+            "4:The build or the tool failed.",
+            "130:Interrupted."
         },
         exitCodeOnExecutionException = 4)
 public final class SimulateCommand implements Callable<Integer> {
@@ -155,6 +160,13 @@ public final class SimulateCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     "--raft cannot be combined with --only, --clients or --tiered, which need brokers.");
+        }
+        for (Fault fault : chosenFaults(List.of())) {
+            if (raft && !RaftPlan.FAULTS.contains(fault)) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--raft cannot be combined with the fault " + fault + ", which needs brokers.");
+            }
         }
         if (seeds.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--seed needs at least one seed.");

@@ -56,8 +56,9 @@ final class Summary {
         Duration real = real();
         out.printf(
                 Locale.ROOT,
-                "%d seeds, %d failed%s; %d simulated s in %.1f s, %.0f per second%n",
+                "%d %s, %d failed%s; %d simulated s in %.1f s, %.0f per second%n",
                 runs,
+                runs == 1 ? "seed" : "seeds",
                 failed.size(),
                 failed.isEmpty() ? "" : " " + failed,
                 simulated.toSeconds(),

@@ -76,7 +76,8 @@ final class SimulationTest {
             value = {
                 "--only | producer | --only: producer (expected: one of [produce,",
                 "--only | , | needs at least one name",
-                "--minutes | 0 | (expected: > 0)"
+                "--minutes | 0 | (expected: > 0)",
+                "--raft | --faults=bit-rot | cannot be combined with the fault bit-rot"
             })
     @Tag("slow")
     void shouldRejectOptionsWithWhichNothingWouldBeTested(String option, String value, String message)

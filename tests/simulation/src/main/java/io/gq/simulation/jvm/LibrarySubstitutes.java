@@ -23,6 +23,7 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RetryCache;
 import org.apache.ratis.server.impl.RatisPools;
 import org.apache.ratis.server.metrics.RaftServerMetricsImpl;
+import org.apache.ratis.util.BatchLogger;
 import org.apache.ratis.util.ConcurrentUtils;
 import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.TimeDuration;
@@ -79,6 +80,12 @@ public final class LibrarySubstitutes {
     @Replaces(CallId.class)
     public static long getAndIncrement() {
         return 1;
+    }
+
+    /** The real one remembers its messages from one run to the next. */
+    @Replaces(BatchLogger.class)
+    public static void print(BatchLogger.Key key, Object name, Consumer<String> log) {
+        log.accept("");
     }
 
     /** The real one keeps every group that was not closed, and with it the whole run. */

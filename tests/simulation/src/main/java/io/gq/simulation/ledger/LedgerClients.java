@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Writes to whichever server claims to lead, and reads from any. Now and then it leaves a group idle, so that its heartbeats stop. */
@@ -88,7 +89,9 @@ final class LedgerClients {
                 .rewind();
         return leader.call(group, replica -> replica.propose(command, null)).whenComplete((outcome, failure) -> {
             if (failure == null) {
-                group.acknowledged(Ledger.State.decode(outcome.reply().duplicate()));
+                Ledger.State state = Ledger.State.decode(outcome.reply().duplicate());
+                print(group, leader, () -> "acknowledges " + state.position());
+                group.acknowledged(state);
             } else if (code(failure) == ErrorCode.OUTCOME_UNKNOWN) {
                 cluster.world.trace().reached("ledger: a write had an unknown outcome");
             } else {
@@ -99,8 +102,16 @@ final class LedgerClients {
 
     CompletableFuture<Void> read(LedgerGroup group, LedgerServer server) {
         long required = group.observedIndex();
-        return server.call(group, replica -> readIndex(group, server, replica))
-                .thenAccept(index -> group.read(server.node(), required, index));
+        return server.call(group, replica -> readIndex(group, server, replica)).thenAccept(index -> {
+            print(group, server, () -> "serves a read at index " + index);
+            group.read(server.node(), required, index);
+        });
+    }
+
+    private void print(LedgerGroup group, LedgerServer server, Supplier<String> event) {
+        cluster.world
+                .trace()
+                .print("client", () -> "group=" + group.id + " broker " + server.node() + " " + event.get());
     }
 
     private CompletableFuture<Long> readIndex(LedgerGroup group, LedgerServer server, GroupReplica replica) {

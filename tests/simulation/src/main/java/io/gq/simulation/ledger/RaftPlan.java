@@ -20,7 +20,8 @@ public record RaftPlan(
         int brokers, int groups, int loops, RaftHostKind kind, RaftConfig config, List<Fault> faults, int nemeses) {
 
     /** The others concern only a broker's segments and wall clock. */
-    private static final EnumSet<Fault> FAULTS = EnumSet.complementOf(EnumSet.of(Fault.BIT_ROT, Fault.CLOCK_JUMP));
+    public static final List<Fault> FAULTS =
+            List.copyOf(EnumSet.complementOf(EnumSet.of(Fault.BIT_ROT, Fault.CLOCK_JUMP)));
 
     public static RaftPlan of(long seed) {
         RandomGenerator random = new SplittableRandom(~seed);
@@ -51,7 +52,7 @@ public record RaftPlan(
 
     @Override
     public String toString() {
-        return brokers + " " + kind.label() + " servers, " + groups + " groups, " + loops
+        return brokers + " servers of kind " + kind.label() + ", " + groups + " groups, " + loops
                 + (loops == 1 ? " loop, " : " loops, ") + faults;
     }
 }

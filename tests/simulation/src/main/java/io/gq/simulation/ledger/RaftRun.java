@@ -62,7 +62,7 @@ public final class RaftRun {
 
     private void awaitSuccessor(LedgerGroup drilled, LedgerServer leader) {
         await(
-                "has no leader other than " + leader.node(),
+                "has no leader while broker " + leader.node() + " is cut off,",
                 LEADER_MAX,
                 group -> !group.equals(drilled)
                         || cluster.servers.stream().anyMatch(server -> !server.equals(leader) && server.leads(group)));
@@ -101,7 +101,7 @@ public final class RaftRun {
                 if (process.world().nowNanos() > deadline) {
                     cluster.describe(group);
                     throw new AssertionError("No progress: group " + group.id + " " + failure + " after "
-                            + timeout.toSeconds() + " s without faults.");
+                            + timeout.toSeconds() + " s without other faults.");
                 }
                 process.pause(POLL);
             }

@@ -2,11 +2,13 @@ package io.gq.simulation.world;
 
 import java.io.PrintStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Trace {
 
     private static final int RECENT_LINES = 5_000;
+    private static final int REPETITION_DISTANCE_MAX = 8;
 
     /** Its text is built only if it is shown. */
     private record Line(long nanos, String source, Supplier<String> event) {
@@ -58,8 +61,32 @@ public final class Trace {
         recent.add(line);
     }
 
-    public List<String> recentLines() {
-        return recent.stream().map(Line::toString).toList();
+    /** A line that repeats a recent one is only counted, so that retries do not hide their cause. */
+    public List<String> recentLines(Predicate<String> relevant) {
+        List<String> lines = new ArrayList<>();
+        Deque<String> shown = new ArrayDeque<>();
+        int repeated = 0;
+        for (Line line : recent) {
+            String text = line.toString();
+            if (!relevant.test(text)) {
+                continue;
+            }
+            String content = line.source() + line.event().get();
+            if (shown.contains(content)) {
+                repeated++;
+                continue;
+            }
+            if (shown.size() == REPETITION_DISTANCE_MAX) {
+                shown.remove();
+            }
+            shown.add(content);
+            if (repeated > 0) {
+                lines.add(" ".repeat(13) + "... " + repeated + " repeated");
+                repeated = 0;
+            }
+            lines.add(text);
+        }
+        return lines;
     }
 
     public void reached(String state) {
