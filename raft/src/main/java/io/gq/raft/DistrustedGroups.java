@@ -6,7 +6,9 @@ import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.Entry;
 import io.gq.core.replication.LogPosition;
+import io.gq.core.replication.LogTail;
 import io.gq.core.replication.PayloadExtent;
 import io.gq.raft.disk.LogSalvage;
 import io.gq.raft.disk.RaftLogFiles;
@@ -152,7 +154,7 @@ public final class DistrustedGroups implements GroupTrust {
             wal.restoreIfAbandoned(group);
             Path current = directory.apply(group).resolve("current");
             LogSalvage salvage = LogSalvage.of(files, current, entryBytesMax);
-            PayloadExtent extent = payloads.examine(group, salvage.tail());
+            PayloadExtent extent = usableExtent(group, salvage, payloads);
             LogPosition last = extent.endIndex() - 1 <= extent.checkpoint().index()
                     ? extent.checkpoint()
                     : salvage.lastBefore(extent.endIndex()).orElseThrow();
@@ -171,6 +173,21 @@ public final class DistrustedGroups implements GroupTrust {
         } catch (IOException | UncheckedIOException e) {
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "group: " + group + ": " + e.getMessage(), e);
         }
+    }
+
+    /** A log does not open if it continues after an entry that the checkpoint has replaced, so only the checkpoint counts then. */
+    private static PayloadExtent usableExtent(GroupId group, LogSalvage salvage, PayloadExamination payloads)
+            throws IOException, DamagedReplicaException {
+        LogTail tail = salvage.tail();
+        PayloadExtent extent = payloads.examine(group, tail);
+        long endIndex = extent.checkpoint().index() + 1;
+        if (salvage.lastBefore(endIndex).orElse(extent.checkpoint()).equals(extent.checkpoint())) {
+            return extent;
+        }
+        List<Entry> covered = tail.commands().stream()
+                .filter(entry -> entry.index() < endIndex)
+                .toList();
+        return payloads.examine(group, new LogTail(tail.startIndex(), endIndex, covered));
     }
 
     private static BrokerException notDistrusted(GroupId group) {

@@ -9,6 +9,7 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
+import io.gq.core.replication.PayloadExtent;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.Directories;
@@ -476,6 +477,32 @@ final class SnapshotFindingsTest {
                             .getResult())
                     .isEqualTo(AppendResult.SUCCESS);
             assertThat(replica.log().getStartIndex()).isEqualTo(3);
+        }
+    }
+
+    /** Earlier versions appended behind such entries. */
+    @Test
+    void shouldDistrustALogThatContinuesAfterAReplacedEntryAndRecoverItsSnapshot() throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            FakeLeader former = replica.leader(LoneReplica.SECOND, 1);
+            replica.append(former.append(null, List.of(FakeLeader.configuration(0, replica.founders())), -1));
+            replica.append(former.append(TermIndex.valueOf(1, 0), 1, "lost", "lost"));
+            replica.append(replica.leader(LoneReplica.THIRD, 2).append(TermIndex.valueOf(1, 2), 3, "c"));
+            LogPosition snapshot = new LogPosition(2, 2);
+            replica.machine().install(frames(snapshot, "a", "b"));
+            replica.host.stop();
+            replica.host.start();
+            org.assertj.core.api.Assertions.assertThatThrownBy(() -> replica.host.open(replica.group, List.of()))
+                    .hasMessageContaining("in place of the checkpoint");
+
+            PayloadExamination payloads =
+                    (group, tail) -> new PayloadExtent(snapshot, tail.endIndex(), 0, tail.endIndex());
+            GroupTrust trust = replica.host.raft.distrusted();
+            DistrustedHolding holding = trust.holding(replica.group, payloads);
+            trust.trust(replica.group, holding.last(), payloads);
+
+            assertThat(holding.endOffset()).isEqualTo(3);
+            assertThat(replica.host.open(replica.group, List.of()).lastEntry()).isEqualTo(snapshot);
         }
     }
 
