@@ -154,7 +154,7 @@ public final class LogSalvage {
      */
     public void restart(LogPosition last, long term, RaftPeer member) throws IOException, DamagedReplicaException {
         ConfigurationFile configuration = new ConfigurationFile(files, directory);
-        Place end = placeOf(last.index());
+        Place end = entryAt(last);
         if (end != null && end.configuration() != null) {
             // A later configuration would keep the cut from succeeding, and is about to be replaced anyway.
             configuration.rollBackTo(configurationEntry(end.entry(), end.configuration()));
@@ -168,7 +168,7 @@ public final class LogSalvage {
                 files,
                 directory.resolve(VoteFile.NAME),
                 VoteFile.encode(RaftStorageMetadata.valueOf(term, member.getId())));
-        if (end == null || !end.entry().equals(last)) {
+        if (end == null) {
             RaftLogFiles.deleteFrom(files, directory, 0); // the checkpoint covers what is left
         }
         append(configurationEntry(
@@ -203,6 +203,12 @@ public final class LogSalvage {
                         .flip());
     }
 
+    /** An entry of another term at a checkpoint's index was replaced. */
+    private @Nullable Place entryAt(LogPosition position) {
+        Place place = placeOf(position.index());
+        return place != null && place.entry().equals(position) ? place : null;
+    }
+
     private @Nullable Place lastPlace(RaftLogFiles.Segment file, long lastIndex) {
         Place last = null;
         for (Place place : places) {
@@ -225,7 +231,7 @@ public final class LogSalvage {
         if (committed == null) {
             return Optional.empty();
         }
-        Place end = placeOf(last.index());
+        Place end = entryAt(last);
         RaftConfigurationProto own = end == null ? null : end.configuration();
         if (own != null && !own.equals(committed.getConfigurationEntry())) {
             throw new DamagedReplicaException("cannot roll back the configuration of the last entry " + last

@@ -135,8 +135,7 @@ final class LogSalvageTest {
                 .isEqualTo(1);
     }
 
-    @Test
-    void shouldBeOfNoUseWhenTwoConfigurationsWouldShareAnIndex() throws Exception {
+    private void endWithAnotherConfiguration() throws IOException {
         configuration(7, peers("1-1"));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.write(entries(1, 0, "a"));
@@ -148,6 +147,21 @@ final class LogSalvageTest {
                         .setConfigurationEntry(peers("2-2"))
                         .build());
         write("log_inprogress_0", bytes.toByteArray());
+    }
+
+    @Test
+    void shouldIgnoreAConfigurationThatTheCheckpointHasReplaced() throws Exception {
+        endWithAnotherConfiguration();
+
+        cut(new LogPosition(3, 1));
+
+        assertThat(new ConfigurationFile(DISK, directory).read().orElseThrow().getConfigurationEntry())
+                .isEqualTo(peers("1-1"));
+    }
+
+    @Test
+    void shouldBeOfNoUseWhenTwoConfigurationsWouldShareAnIndex() throws Exception {
+        endWithAnotherConfiguration();
         Map<String, byte[]> before = content();
 
         assertThatThrownBy(() -> cut(new LogPosition(2, 1)))
