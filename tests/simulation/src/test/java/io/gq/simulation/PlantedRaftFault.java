@@ -71,6 +71,11 @@ enum PlantedRaftFault {
             "io/gq/raft/leader/JointLimit",
             "if (remaining.contains(follower))",
             "if (follower != null)",
+            "has no leader"),
+    LEAVING_VOTER_GETS_AHEAD_OF_A_NEW_LEADER(
+            "io/gq/raft/leader/JointLimit",
+            "&& members.getPeer(follower) == null",
+            "&& follower == null",
             "has no leader");
 
     private final String className;

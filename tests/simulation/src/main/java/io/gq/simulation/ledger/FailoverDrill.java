@@ -1,16 +1,19 @@
 package io.gq.simulation.ledger;
 
-import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
+import io.gq.core.replication.LogPosition;
+import io.gq.raft.GroupReplica;
 import io.gq.simulation.network.Host;
 import io.gq.simulation.network.Link;
 import io.gq.simulation.world.Draw;
 import io.gq.simulation.world.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -26,13 +29,22 @@ record FailoverDrill(LedgerCluster cluster, LedgerOperator operator, SimulatedPr
     /** @param check runs while the leader that it receives is cut off */
     void run(LedgerGroup group, LedgerServer leader, Consumer<LedgerServer> check) {
         RandomGenerator random = cluster.world.random();
-        NodeId moved = Draw.oneOf(random, others(leader)).node();
-        operator.move(group, moved);
-        if (group.voters.contains(moved)) {
+        LedgerServer moved = Draw.oneOf(random, movable(group, leader));
+        operator.move(group, moved.node());
+        List<Link> links = new ArrayList<>();
+        if (group.voters.contains(moved.node())) {
             process.pause(Draw.millis(random, 0, 250)); // its server has yet to notice
+            pauseBriefly();
+        } else if (random.nextBoolean()) {
+            // The leaving voter gets the joint entry, but the leader cannot commit it.
+            links.add(link(moved, leader));
+            links.add(link(leader, Draw.oneOf(random, otherVoters(group, leader))));
+            links.forEach(Link::cut);
+            poll(() -> moved.inspect(group, GroupReplica::previousVoters).filter(voters -> !voters.isEmpty()));
+        } else {
+            pauseBriefly();
         }
-        pauseBriefly();
-        List<Link> links = cutOff(group, leader, moved);
+        links.addAll(cutOff(group, leader, moved));
         LedgerServer lost = leader;
         if (random.nextBoolean()) {
             // The successor's first entry completes the change, so it fails at that step instead.
@@ -44,13 +56,26 @@ record FailoverDrill(LedgerCluster cluster, LedgerOperator operator, SimulatedPr
         links.forEach(Link::mend);
     }
 
-    /** The link to the node goes last, so that it alone may have the last entries. */
-    private List<Link> cutOff(LedgerGroup group, LedgerServer leader, NodeId last) {
-        Host from = cluster.machines.get(leader.node()).host();
+    /** A spare voter leaves, and otherwise one joins, if a server is free. */
+    private List<LedgerServer> movable(LedgerGroup group, LedgerServer leader) {
+        boolean leave = group.voters.size() > LedgerOperator.VOTERS_MIN;
+        List<LedgerServer> movable = others(leader).stream()
+                .filter(server -> group.voters.contains(server.node()) == leave)
+                .toList();
+        return movable.isEmpty() ? others(leader) : movable;
+    }
+
+    private List<LedgerServer> otherVoters(LedgerGroup group, LedgerServer leader) {
+        return others(leader).stream()
+                .filter(server -> group.voters.contains(server.node()))
+                .toList();
+    }
+
+    /** The link to the last server is cut last, so that it alone may have the last entries. */
+    private List<Link> cutOff(LedgerGroup group, LedgerServer leader, LedgerServer last) {
         List<Link> links = new ArrayList<>();
         for (LedgerServer other : others(leader)) {
-            Link link = from.linkTo(cluster.machines.get(other.node()).host());
-            links.add(other.node().equals(last) ? links.size() : 0, link);
+            links.add(other.equals(last) ? links.size() : 0, link(leader, other));
         }
         links.subList(0, links.size() - 1).forEach(Link::cut);
         pauseBriefly();
@@ -66,17 +91,29 @@ record FailoverDrill(LedgerCluster cluster, LedgerOperator operator, SimulatedPr
 
     /** Returns as soon as another replica has won an election. */
     private Optional<LedgerServer> successor(LedgerGroup group, LedgerServer leader) {
-        cluster.campaign(group, Draw.oneOf(cluster.world.random(), others(leader)));
-        Optional<LedgerServer> elected = Optional.empty();
-        for (int polls = 0; polls < POLLS_MAX && elected.isEmpty(); polls++) {
+        otherVoters(group, leader).stream()
+                .max(Comparator.comparing(
+                        server -> server.inspect(group, GroupReplica::lastEntry).orElse(LogPosition.NONE)))
+                .ifPresent(best -> cluster.campaign(group, best));
+        return poll(() -> others(leader).stream()
+                .filter(server -> server.inspect(
+                                group, replica -> replica.leadership().role())
+                        .equals(Optional.of(Leadership.Role.LEADER)))
+                .findFirst());
+    }
+
+    private <T> Optional<T> poll(Supplier<Optional<T>> question) {
+        Optional<T> answer = Optional.empty();
+        for (int polls = 0; polls < POLLS_MAX && answer.isEmpty(); polls++) {
             process.pause(POLL);
-            elected = others(leader).stream()
-                    .filter(server -> server.inspect(
-                                    group, replica -> replica.leadership().role())
-                            .equals(Optional.of(Leadership.Role.LEADER)))
-                    .findFirst();
+            answer = question.get();
         }
-        return elected;
+        return answer;
+    }
+
+    private Link link(LedgerServer from, LedgerServer to) {
+        Host host = cluster.machines.get(from.node()).host();
+        return host.linkTo(cluster.machines.get(to.node()).host());
     }
 
     private List<LedgerServer> others(LedgerServer leader) {

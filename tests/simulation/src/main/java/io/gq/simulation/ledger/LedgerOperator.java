@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 /** Does at random moments what brokers do for a reason: it moves leaders and replicas, forces elections, recovers replicas and replaces groups. */
 final class LedgerOperator {
 
-    private static final int VOTERS_MIN = 3;
+    static final int VOTERS_MIN = 3;
 
     private final LedgerCluster cluster;
     private final SimulatedProcess process;

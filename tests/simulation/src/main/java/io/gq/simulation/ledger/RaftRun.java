@@ -52,11 +52,15 @@ public final class RaftRun {
         process.world().trace().note("FAULT", "the faults are over");
 
         awaitRecovery();
+        FailoverDrill drill = new FailoverDrill(cluster, operator, process);
+        // With spare servers, a voter that has joined in one round leaves in the next.
+        int rounds = cluster.servers.size() > LedgerOperator.VOTERS_MIN ? 2 : 1;
         for (LedgerGroup group : cluster.liveGroups()) {
-            cluster.leader(group)
-                    .ifPresent(leader -> new FailoverDrill(cluster, operator, process)
-                            .run(group, leader, lost -> awaitSuccessor(group, lost)));
-            awaitRecovery();
+            for (int round = 0; round < rounds; round++) {
+                cluster.leader(group)
+                        .ifPresent(leader -> drill.run(group, leader, lost -> awaitSuccessor(group, lost)));
+                awaitRecovery();
+            }
         }
     }
 
