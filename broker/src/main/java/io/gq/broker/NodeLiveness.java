@@ -58,7 +58,7 @@ final class NodeLiveness {
         this.cluster = cluster;
         this.host = host;
         NodeThreads threads = runtime.threads();
-        firstElections = new FirstElections(runtime.node(), runtime.scheduler());
+        firstElections = new FirstElections(runtime.node(), runtime.scheduler(), threads.candidates());
         heartbeats = new Heartbeats(
                 runtime.node(),
                 cluster.membership().clusterId(),

@@ -18,7 +18,7 @@ import org.apache.ratis.util.TimeDuration;
  * @param electionTimeoutMin a follower that hears nothing from a leader stands for election after a time drawn between this and
  *     {@code electionTimeoutMax}; heartbeats are sent at half of it
  * @param firstElectionTimeoutMin the same for a replica that has not known a leader since it was opened; small, so that a new group
- *     elects at once
+ *     elects at once. A leader that a candidate has deposed without its vote waits for {@code firstElectionTimeoutMax}
  * @param requestTimeout how long a vote or an append may take before it is sent again
  * @param entryBytesMax command and payload of one entry together
  * @param segmentBytes size of a file of the Raft log (headers, and payload of small entries). Payload can leave the disk only when the file that holds its

@@ -8,6 +8,7 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.LogPosition;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.JvmPause;
 import org.apache.ratis.server.impl.LateWin;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -213,6 +219,48 @@ final class ForcedElectionTest {
             cluster.write(group, "c");
             cluster.awaitWords(group, List.of("a", "b", "c"));
         }
+    }
+
+    /** A new group's founder can time out just before the first leader's first entry reaches it. */
+    @Test
+    void shouldLeadAgainSoonAfterALaggardDeposedIt() throws Exception {
+        RaftConfig config = PATIENT.withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6))
+                .withFirstElectionTimeout(Duration.ofMillis(100), Duration.ofMillis(500))
+                .withTimeouts(TestCluster.LONG, PATIENT.stagingTimeout());
+        try (TestCluster cluster = new TestCluster(directory, config, 3)) {
+            GroupId group = ledByOne(cluster);
+            cluster.write(group, "a");
+            cluster.awaitWords(group, List.of("a"));
+            long term = term(cluster, 2, group) + 1;
+
+            // The laggard is a term further with the follower, so the leader loses its first pre-vote.
+            assertThat(votesForEmptyLog(cluster, 2, group, term + 1)).isFalse();
+            assertThat(votesForEmptyLog(cluster, 1, group, term)).isFalse();
+
+            TestCluster.Host leader = cluster.awaitLeader(
+                    group, host -> host.group(group).leadership().term() > term);
+            assertThat(leader).isSameAs(cluster.host(1));
+            cluster.write(group, "b");
+            cluster.awaitWords(group, List.of("a", "b"));
+        }
+    }
+
+    private static boolean votesForEmptyLog(TestCluster cluster, int voter, GroupId group, long term)
+            throws IOException {
+        RaftServer.Division division =
+                cluster.host(voter).raft.hosted(group).orElseThrow().division();
+        return division.getRaftServer()
+                .requestVote(RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(RaftRpcRequestProto.newBuilder()
+                                .setRequestorId(ByteString.copyFromUtf8(
+                                        cluster.host(3).self.toString()))
+                                .setReplyId(division.getId().toByteString())
+                                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                        division.getMemberId().getGroupId())))
+                        .setCandidateTerm(term)
+                        .build())
+                .getServerReply()
+                .getSuccess();
     }
 
     /** Nobody compared its log for that one. */

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
@@ -57,13 +58,16 @@ public final class FirstElections {
 
     private final NodeId self;
     private final Scheduler scheduler;
+    private final Executor disk;
     private final Map<GroupId, Waiting> waiting = new HashMap<>();
     private final Map<NodeId, Leaderless> told = new HashMap<>();
     private boolean looking;
 
-    public FirstElections(NodeId self, Scheduler scheduler) {
+    /** @param disk runs the elections, which wait for the disk and would hold up the scheduler's heartbeats */
+    public FirstElections(NodeId self, Scheduler scheduler, Executor disk) {
         this.self = self;
         this.scheduler = scheduler;
+        this.disk = disk;
     }
 
     /**
@@ -153,7 +157,11 @@ public final class FirstElections {
         made.stood = true;
         boolean majorityVoted =
                 made.voted && byAMajority(made, report -> report.voted().contains(group));
-        scheduler.after(Duration.ZERO, () -> made.replica.stand(majorityVoted));
+        disk.execute(() -> {
+            if (!made.replica.leaderKnown()) {
+                made.replica.stand(majorityVoted);
+            }
+        });
     }
 
     private boolean byAMajority(Waiting made, Predicate<Leaderless> reported) {

@@ -121,6 +121,18 @@ class FirstElectionsTest {
     }
 
     @Test
+    void shouldNotCampaignAgainstALeaderThatAppearsWhileTheElectionIsQueued() {
+        FirstElections elections = elections(ONE);
+        elections.created(GROUP, MEMBERS, false, replica);
+        elections.heard(TWO, unvoted(GROUP));
+
+        replica.led = true;
+        scheduler.runDue();
+
+        assertThat(replica.stood).isZero();
+    }
+
+    @Test
     void shouldTellOfAGroupUntilItHasALeaderOrIsClosed() {
         FirstElections elections = elections(ONE);
         elections.created(GROUP, MEMBERS, false, replica);
@@ -152,7 +164,7 @@ class FirstElectionsTest {
     }
 
     private FirstElections elections(NodeId self) {
-        return new FirstElections(self, scheduler);
+        return new FirstElections(self, scheduler, task -> scheduler.after(Duration.ZERO, task));
     }
 
     private static final class FakeReplica implements FirstElections.Replica {

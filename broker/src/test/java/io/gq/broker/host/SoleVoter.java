@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
 
@@ -52,7 +53,7 @@ final class SoleVoter {
                 topic -> TopicConfig.Durability.FSYNC,
                 hosted,
                 new LeaderTable(),
-                new FirstElections(node, scheduler),
+                new FirstElections(node, scheduler, task -> scheduler.after(Duration.ZERO, task)),
                 () -> {},
                 (id, what) -> {});
     }

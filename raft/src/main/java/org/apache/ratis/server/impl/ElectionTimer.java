@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,12 @@ final class ElectionTimer extends FollowerState {
     private volatile Timestamp heard = Timestamp.currentTime();
     private volatile boolean running = true;
 
+    /**
+     * Set while a former leader knows of a later term, but has neither voted in it nor heard its leader. The candidate may have lost, and the
+     * other replicas would wait for a whole timeout.
+     */
+    private volatile boolean deposed;
+
     private final Object lock = new Object();
     private Scheduler.@Nullable Cancellable next;
 
@@ -36,16 +43,26 @@ final class ElectionTimer extends FollowerState {
     /** Set while the timer is suspended: notifies the leader's connection. */
     private volatile @Nullable Runnable resumed;
 
-    ElectionTimer(RaftServerImpl server, Object reason, GroupRuntime runtime) {
+    ElectionTimer(RaftServerImpl server, Object reason, GroupRuntime runtime, boolean deposed) {
         super(server, reason);
         this.server = server;
         this.runtime = runtime;
+        this.deposed = deposed;
+    }
+
+    boolean isDeposed() {
+        return deposed;
     }
 
     @Override
     void updateLastRpcTime(UpdateType type) {
         heard = Timestamp.currentTime();
         type.update(appends);
+        boolean preVote = type == UpdateType.REQUEST_VOTE && server.getState().getVotedFor() == null;
+        if (deposed && !preVote) {
+            deposed = false;
+            arm();
+        }
         if (resumed != null) {
             endSuspension().run();
         }
@@ -142,8 +159,13 @@ final class ElectionTimer extends FollowerState {
     }
 
     private void arm() {
-        TimeDuration timeout = server.getRandomElectionTimeout();
-        arm(timeout, timeout.toLong(TimeUnit.MILLISECONDS));
+        synchronized (lock) { // or the short timeout could replace the long one that a leader's append has armed
+            TimeDuration timeout = deposed
+                    ? RaftServerConfigKeys.Rpc.firstElectionTimeoutMax(
+                            server.getRaftServer().getProperties())
+                    : server.getRandomElectionTimeout();
+            arm(timeout, timeout.toLong(TimeUnit.MILLISECONDS));
+        }
     }
 
     private void arm(TimeDuration timeout, long delayMs) {

@@ -19,6 +19,9 @@ final class PooledRole extends RoleInfo {
     private final AtomicReference<PooledElection> candidate = new AtomicReference<>();
     private volatile boolean electionsPaused;
 
+    /** Whether this replica has led, and has not stopped being {@link ElectionTimer#isDeposed deposed} since. It outlasts a pre-vote. */
+    private volatile boolean led;
+
     PooledRole(RaftPeerId id, GroupRuntime runtime, LogPosition dismissal) {
         super(id);
         this.runtime = runtime;
@@ -57,6 +60,7 @@ final class PooledRole extends RoleInfo {
     CompletableFuture<Void> shutdownLeaderState(boolean allowNull) {
         PooledLeader before = leader.getAndSet(null);
         if (before != null) {
+            led = true;
             return before.stop();
         }
         return allowNull
@@ -71,12 +75,14 @@ final class PooledRole extends RoleInfo {
 
     @Override
     void startFollowerState(RaftServerImpl server, Object reason) {
-        begin(follower, new ElectionTimer(server, reason, runtime)).start();
+        boolean deposed = led && server.getState().getVotedFor() == null;
+        begin(follower, new ElectionTimer(server, reason, runtime, deposed)).start();
     }
 
     @Override
     CompletableFuture<Void> shutdownFollowerState() {
         ElectionTimer before = follower.getAndSet(null);
+        led = before != null && before.isDeposed();
         return before == null ? CompletableFuture.completedFuture(null) : before.stopRunning();
     }
 

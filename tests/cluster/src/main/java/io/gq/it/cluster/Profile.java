@@ -25,6 +25,7 @@ public enum Profile {
             "cluster.broker_session_timeout", "1m",
             "raft.election_timeout_min", "30s",
             "raft.election_timeout_max", "1m",
+            "raft.request_timeout", "5s",
             "shutdown.transfer_timeout", "0s",
             "shutdown.timeout", "1s");
 
