@@ -200,7 +200,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         try {
             return turn();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("append failed follower={}", getFollower().getName(), e);
+            if (isRunning()) { // Ratis throws if the leader has just stepped down
+                LOG.warn("append failed follower={}", getFollower().getName(), e);
+            }
             resend();
             backOff();
             arm(AppendWindow.RETRY_MAX_MS);
