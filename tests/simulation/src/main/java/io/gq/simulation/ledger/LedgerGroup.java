@@ -6,8 +6,10 @@ import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.simulation.world.World;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,6 +25,12 @@ final class LedgerGroup {
 
     /** Founders that have deleted their replicas, and must not found the group again. */
     final Set<PeerId> departed = new HashSet<>();
+
+    /** Replicas whose deletion has begun. Like a broker, a server must finish it before the replica can return. */
+    final Set<PeerId> deleting = new HashSet<>();
+
+    /** The position after which each replica has last rejoined. */
+    final Map<PeerId, LogPosition> dismissals = new HashMap<>();
 
     /** Nodes that the leader may still list, even if they have lost their disks. */
     final Set<NodeId> leaving = new HashSet<>();

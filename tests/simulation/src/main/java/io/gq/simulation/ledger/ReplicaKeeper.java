@@ -11,6 +11,7 @@ import io.gq.raft.GroupReplica;
 import io.gq.raft.GroupTrust;
 import io.gq.raft.Presence;
 import io.gq.raft.RaftHost;
+import io.gq.raft.RaftHostKind;
 import io.gq.simulation.world.Draw;
 import io.gq.simulation.world.SimulatedProcess;
 import java.io.UncheckedIOException;
@@ -59,6 +60,9 @@ final class ReplicaKeeper {
             try {
                 member = false;
                 gone = false;
+                if (group.deleting.contains(self)) {
+                    delete();
+                }
                 if (wanted) {
                     open();
                     member = true;
@@ -86,6 +90,7 @@ final class ReplicaKeeper {
         LogPosition dismissal = dismiss();
         note("rejoins after " + dismissal);
         process.world().trace().reached("ledger: a replica joined with " + presence);
+        group.dismissals.put(self, dismissal);
         host.openEmpty(group.id, dismissal, server);
         boolean learner = group.learners.contains(self.node());
         ask(leader -> learner ? leader.admitLearner(self, TIMEOUT) : leader.admit(self, TIMEOUT));
@@ -94,16 +99,26 @@ final class ReplicaKeeper {
     /** An operator's recovery may give up only what is corrupt. On an intact disk, all invariants must therefore survive it. */
     private void recoverIfSuspected() {
         GroupTrust trust = host.distrusted();
-        if (group.suspects.remove(self.node()) && host.presence(group.id) == Presence.PRESENT) {
+        if (group.suspects.remove(self.node()) && host.presence(group.id) == Presence.PRESENT && hasStoredVote()) {
             host.close(group.id);
             trust.add(group.id, SUSPICION);
         }
         if (trust.why(group.id).equals(Optional.of(SUSPICION)) && !server.mayBeCorrupt()) {
             LogPosition last = trust.holding(group.id, server).last();
+            if (last.compareTo(group.dismissals.getOrDefault(self, LogPosition.NONE)) < 0) {
+                return; // a broker recovers only the members of the newest configuration
+            }
             trust.trust(group.id, last, server);
             note("is trusted again up to " + last);
             process.world().trace().reached("ledger: a replica was recovered");
         }
+    }
+
+    /** A founder that could not store its first vote has nothing to recover. */
+    private boolean hasStoredVote() {
+        return host.kind() != RaftHostKind.PARTITIONS
+                || group.firstVotes.contains(self)
+                || group.dismissals.containsKey(self);
     }
 
     /** Every founder tries to lead the first term, although only the first may. */
@@ -152,8 +167,14 @@ final class ReplicaKeeper {
                 dismiss();
             }
             group.leaving.remove(self.node());
-            host.delete(group.id, server);
+            delete();
         }
+    }
+
+    private void delete() {
+        group.deleting.add(self);
+        host.delete(group.id, server);
+        group.deleting.remove(self);
     }
 
     private LogPosition dismiss() {
