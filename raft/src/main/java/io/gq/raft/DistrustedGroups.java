@@ -126,7 +126,7 @@ public final class DistrustedGroups implements GroupTrust {
             checkApproved(group, holding.last(), expected);
             wal.ends().lowerLog(group, expected.index() + 1);
             repair.run(salvage);
-            if (!registry.move(group, GroupRegistry.State.DISTRUSTED, GroupRegistry.State.CREATED)) {
+            if (!registry.trust(group, expected)) {
                 throw notDistrusted(group);
             }
             LOG.warn("group trusted again group={} last={} endOffset={}", group, expected, holding.endOffset());

@@ -165,12 +165,17 @@ final class GroupRegistry {
         }
     }
 
-    /** Moves a group on from a state; false, and nothing changed, where it is not in that state any more. */
-    boolean move(GroupId group, State from, State to) throws IOException {
+    /**
+     * Returns false, and changes nothing, unless the group is distrusted. A dismissal after the last entry is forgotten, because it would
+     * keep the replica from voting and the operator's recovery counts on that vote.
+     */
+    boolean trust(GroupId group, LogPosition last) throws IOException {
         synchronized (lock(group)) {
-            Optional<Entry> known = find(group).filter(entry -> entry.state() == from);
+            Optional<Entry> known = find(group).filter(entry -> entry.state() == State.DISTRUSTED);
             if (known.isPresent()) {
-                put(group, new Entry(to, known.get().founders()));
+                LogPosition dismissal = known.get().dismissal();
+                LogPosition reached = last.compareTo(dismissal) >= 0 ? dismissal : LogPosition.NONE;
+                put(group, new Entry(State.CREATED, known.get().founders(), Distrust.UNSYNCED, reached));
             }
             return known.isPresent();
         }
@@ -181,7 +186,13 @@ final class GroupRegistry {
         synchronized (lock(group)) {
             Optional<Entry> known = find(group).filter(entry -> entry.state() != State.DELETING);
             if (known.isPresent()) {
-                put(group, new Entry(State.DISTRUSTED, known.get().founders(), why));
+                put(
+                        group,
+                        new Entry(
+                                State.DISTRUSTED,
+                                known.get().founders(),
+                                why,
+                                known.get().dismissal()));
             }
             return known.isPresent();
         }

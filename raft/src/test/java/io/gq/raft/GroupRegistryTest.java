@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.GroupId;
+import io.gq.core.replication.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class GroupRegistryTest {
 
@@ -38,15 +41,27 @@ final class GroupRegistryTest {
         assertThat(again.find(GROUP)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"7, true", "6, false"})
+    void shouldKeepADismissalThroughARecoveryIfTheLogReachesIt(long lastIndex, boolean kept) throws Exception {
+        GroupRegistry registry = new GroupRegistry(DISK, directory);
+        LogPosition dismissal = new LogPosition(2, 7);
+        registry.put(
+                GROUP, new GroupRegistry.Entry(GroupRegistry.State.CREATED, List.of(), Distrust.UNSYNCED, dismissal));
+
+        registry.distrust(GROUP, Distrust.UNSYNCED);
+        registry.trust(GROUP, new LogPosition(2, lastIndex));
+
+        assertThat(registry.find(GROUP).orElseThrow().dismissal()).isEqualTo(kept ? dismissal : LogPosition.NONE);
+    }
+
     @Test
-    void shouldMoveOnOnlyFromTheStateNamed() throws Exception {
+    void shouldTrustOnlyADistrustedGroup() throws Exception {
         GroupRegistry registry = new GroupRegistry(DISK, directory);
         registry.put(GROUP, new GroupRegistry.Entry(GroupRegistry.State.DISTRUSTED, List.of(LoneReplica.SECOND)));
 
-        assertThat(registry.move(GROUP, GroupRegistry.State.DISTRUSTED, GroupRegistry.State.CREATED))
-                .isTrue();
-        assertThat(registry.move(GROUP, GroupRegistry.State.DISTRUSTED, GroupRegistry.State.DELETING))
-                .isFalse();
+        assertThat(registry.trust(GROUP, LogPosition.NONE)).isTrue();
+        assertThat(registry.trust(GROUP, LogPosition.NONE)).isFalse();
 
         assertThat(registry.find(GROUP))
                 .contains(new GroupRegistry.Entry(GroupRegistry.State.CREATED, List.of(LoneReplica.SECOND)));

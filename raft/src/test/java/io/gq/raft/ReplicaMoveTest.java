@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The membership changes of moves, with restarts between their steps. See docs/internals/design/moves.md. */
 @Tag("slow")
@@ -136,8 +138,9 @@ final class ReplicaMoveTest {
         }
     }
 
-    @Test
-    void shouldLeaveWhenItsAdmissionWasLostWithItsLeader() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLeaveWhenItsAdmissionWasLostWithItsLeader(boolean reopened) throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 2)) {
             TestCluster.Host leader = cluster.host(1);
             TestCluster.Host joining = cluster.host(2);
@@ -156,11 +159,19 @@ final class ReplicaMoveTest {
                     .addAllOldPeers(lost.get(0).getConfigurationEntry().getPeersList());
             lost.add(joint.build());
 
+            if (reopened) {
+                leader.raft.close(group); // or it might dismiss the replica too early
+            }
             joining.raft.openEmpty(group, new LogPosition(1, 0), joining);
             cluster.get(
                     GatedServer.of(joining.raft.server(), joining.raft::hosted, new LeaderContacts(System::nanoTime))
                             .appendEntriesAsync(
                                     new FakeLeader(group, leader.self, joining.self, lostTerm).append(null, lost, -1)));
+            if (reopened) {
+                joining.raft.close(group);
+                joining.open(group, List.of());
+                leader.open(group, List.of());
+            }
 
             await().atMost(LONG).until(() -> joining.failures.containsKey(group));
             assertThat(joining.failures.get(group).kind()).isEqualTo(GroupFailure.Kind.DISMISSED);

@@ -49,6 +49,10 @@ public final class DivisionStart {
                 return true;
             }
         });
-        return division.start();
+        if (!division.start()) {
+            return false;
+        }
+        VotingRights.afterStart(division);
+        return true;
     }
 }

@@ -44,13 +44,28 @@ public final class VotingRights {
             if (isSuspended(server)) {
                 throw new IOException(server.getMemberId() + " cannot vote until it has caught up.");
             }
-            boolean intact =
-                    dismissal(server).index() >= 0 || server.getRaftConf().containsInOldConf(server.getId());
-            if (intact
-                    && lifeCycle(server).compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)
-                    && server.getRole().getFollowerState().isEmpty()) {
-                server.getRole().startFollowerState(server, "vote request");
+            startIfIntact(server, "vote request");
+        }
+    }
+
+    /**
+     * Ratis starts no election timer in a joining voter that is reopened under the joint configuration. If that entry was lost with its
+     * leader, nobody would ever contact the replica, and only a candidate learns that it is {@link #isOutsider no member}.
+     */
+    static void afterStart(RaftServerImpl server) {
+        synchronized (server) {
+            if (server.getRaftConf().containsInConf(server.getId()) && !isSuspended(server)) {
+                startIfIntact(server, "reopened while joining");
             }
+        }
+    }
+
+    private static void startIfIntact(RaftServerImpl server, String reason) {
+        boolean intact = dismissal(server).index() >= 0 || server.getRaftConf().containsInOldConf(server.getId());
+        if (intact
+                && lifeCycle(server).compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)
+                && server.getRole().getFollowerState().isEmpty()) {
+            server.getRole().startFollowerState(server, reason);
         }
     }
 
