@@ -38,6 +38,7 @@ final class LedgerOperator {
 
     void stop() {
         running = false;
+        cluster.liveGroups().forEach(group -> group.suspects.clear());
     }
 
     private void act(LedgerGroup group, LedgerServer server) {
