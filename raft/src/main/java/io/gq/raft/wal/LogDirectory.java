@@ -2,6 +2,7 @@ package io.gq.raft.wal;
 
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
+import io.gq.raft.disk.RaftLogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -121,13 +122,24 @@ public final class LogDirectory {
             files.delete(path);
         }
         if (remainder != null) {
-            try (StorageFile file = files.open(remainder.file())) {
-                file.truncate(remainder.bytes());
-                files.rename(remainder.file(), remainder.renamed());
-                file.force();
-            }
+            shorten(remainder);
         }
         files.syncDirectory(directory);
+    }
+
+    /** A sealed segment must end where its name says, so the file is an open one while a power failure could leave either length. */
+    private void shorten(GroupLogFiles.Remainder remainder) throws IOException {
+        Path open = openSegment(
+                directory, RaftLogFiles.segment(remainder.file()).orElseThrow().startIndex());
+        if (!open.equals(remainder.file())) {
+            files.rename(remainder.file(), open);
+        }
+        files.syncDirectory(directory); // also the deletions, or they could leave a hole
+        try (StorageFile file = files.open(open)) {
+            file.truncate(remainder.bytes());
+            file.force();
+        }
+        files.rename(open, remainder.renamed());
     }
 
     /** Closes the open segment as it is. */
