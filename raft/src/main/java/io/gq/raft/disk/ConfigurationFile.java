@@ -151,17 +151,25 @@ public final class ConfigurationFile {
     }
 
     /**
-     * Writes the file if {@link #mend} has left none, because entries up to the checkpoint are not applied again.
+     * Writes the file if {@link #mend} has left none, or a power failure has left an outdated one. Entries up to the checkpoint are not applied
+     * again, so a purge would lose their members.
      *
-     * @param logged the entries of the log that hold a configuration, in order
+     * @param logged the entries that hold a configuration, in order, of a log that continues the checkpoint
      */
     public void restoreFromLog(List<LogEntryProto> logged, LogPosition checkpoint) throws IOException {
         Optional<LogEntryProto> applied = logged.stream()
                 .filter(entry -> entry.getIndex() <= checkpoint.index())
                 .reduce((older, newer) -> newer);
-        if (applied.isPresent() && !exists()) {
+        if (applied.isPresent() && !covers(applied.get())) {
             written(applied.get());
         }
+    }
+
+    private boolean covers(LogEntryProto entry) throws IOException {
+        return parse(file)
+                .filter(stored -> stored.getIndex() >= entry.getIndex()
+                        || stored.getConfigurationEntry().equals(entry.getConfigurationEntry()))
+                .isPresent();
     }
 
     /**

@@ -82,10 +82,10 @@ public final class RecoveredLog {
         ConfigurationFile configuration = new ConfigurationFile(files, directory);
         configuration.mend(tail, checkpoint);
         configuration.checkIndex(configurations, checkpoint);
-        configuration.restoreFromLog(configurations, checkpoint);
         tail = LogTail.EMPTY;
         TermIndex last = entries.last();
         if (last != null && last.getIndex() >= checkpoint.index() && !endsInReplacedEntry(last, checkpoint)) {
+            configuration.restoreFromLog(configurations, checkpoint);
             RaftLogFiles.deleteFrom(files, directory, last.getIndex() + 1);
         } else {
             entries.clear();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The checksum of the stored configuration does not cover its index. */
+/** The log must confirm the index of the stored configuration: no checksum covers it, and the file can lag behind the checkpoint. */
 final class ConfigurationIndexTest {
     @TempDir
     Path directory;
@@ -60,6 +60,18 @@ final class ConfigurationIndexTest {
     @Test
     void shouldRejectAnIndexThatWouldHideLaterConfigurations() {
         assertThatThrownBy(() -> openWithStoredIndex(1 | 64)).isInstanceOf(DamagedReplicaException.class);
+    }
+
+    @Test
+    void shouldStoreTheMembersOfTheCheckpointIfAPowerFailureLostTheirFile() throws Exception {
+        LogEntryProto.Builder earlier = configuration(1).toBuilder();
+        earlier.getConfigurationEntryBuilder().addPeersBuilder().setId(ByteString.copyFromUtf8("2-0000000000000002"));
+        new ConfigurationFile(DISK, directory).written(earlier.build());
+
+        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, true, DISK)
+                .continueFrom(new LogPosition(1, 2));
+
+        assertThat(new ConfigurationFile(DISK, directory).read()).contains(configuration(2));
     }
 
     @Test

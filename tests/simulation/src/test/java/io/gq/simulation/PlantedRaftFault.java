@@ -76,7 +76,9 @@ enum PlantedRaftFault {
             "io/gq/raft/leader/JointLimit",
             "&& members.getPeer(follower) == null",
             "&& follower == null",
-            "has no leader");
+            "has no leader"),
+    OUTDATED_CONFIGURATION_FILE_IS_KEPT(
+            "io/gq/raft/disk/ConfigurationFile", "!covers(applied.get())", "!exists()", "Outdated members");
 
     private final String className;
     private final String right;

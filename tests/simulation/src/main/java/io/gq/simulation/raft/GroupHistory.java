@@ -9,7 +9,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +42,7 @@ final class GroupHistory {
     private final Map<LogPosition, LoggedEntry> entries = new HashMap<>();
     private final List<LoggedEntry> committed = new ArrayList<>();
     private final NavigableMap<Long, LoggedEntry> lastCommittedByTerm = new TreeMap<>();
+    private final NavigableMap<Long, RaftConfiguration> committedMembers = new TreeMap<>();
 
     GroupHistory(World world, GroupId group) {
         this.world = world;
@@ -98,7 +105,7 @@ final class GroupHistory {
     }
 
     /** Logs match if an entry has the same command and the same predecessor in all of them. */
-    LoggedEntry logged(PeerId peer, LogPosition position, long previousTerm, @Nullable ByteString command) {
+    LoggedEntry logged(PeerId peer, LogPosition position, long previousTerm, @Nullable LogEntryProto content) {
         LoggedEntry entry = entries.computeIfAbsent(position, LoggedEntry::new);
         if (entry.previousTerm == LoggedEntry.UNKNOWN_TERM) {
             entry.previousTerm = previousTerm;
@@ -108,9 +115,14 @@ final class GroupHistory {
                     entry + " follows term " + previousTerm + " on " + peer + ", and term " + entry.previousTerm
                             + " elsewhere");
         }
+        if (content == null) {
+            return entry;
+        }
+        ByteString command = content.getStateMachineLogEntry().getLogData();
         if (entry.command == null) {
             entry.command = command;
-        } else if (command != null && !command.equals(entry.command)) {
+            entry.members = content.hasConfigurationEntry() ? LogProtoUtils.toRaftConfiguration(content) : null;
+        } else if (!command.equals(entry.command)) {
             violated("Logs differ", entry + " has another command on " + peer);
         }
         return entry;
@@ -124,6 +136,26 @@ final class GroupHistory {
     void commit(LoggedEntry entry, long term) {
         committed.add(entry);
         lastCommittedByTerm.put(term, entry);
+        if (entry.members != null) {
+            committedMembers.put(entry.position.index(), entry.members);
+        }
+    }
+
+    /** A configuration may be later than the index, but must not be one that an entry up to it has replaced. */
+    void checkMembers(PeerId peer, String verb, RaftConfiguration members, long committedIndex) {
+        Map.Entry<Long, RaftConfiguration> due = committedMembers.floorEntry(committedIndex);
+        if (due != null
+                && members.getLogEntryIndex() < due.getKey()
+                && !roles(members).equals(roles(due.getValue()))) {
+            violated("Outdated members", peer + " " + verb + " " + members + " in place of " + due.getValue());
+        }
+    }
+
+    private static List<Set<RaftPeer>> roles(RaftConfiguration members) {
+        return List.of(
+                Set.copyOf(members.getCurrentPeers()),
+                Set.copyOf(members.getPreviousPeers()),
+                Set.copyOf(members.getCurrentPeers(RaftPeerRole.LISTENER)));
     }
 
     void checkCommitted(PeerId peer, LoggedEntry entry) {

@@ -4,6 +4,7 @@ import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import java.util.HashSet;
 import java.util.Set;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,10 @@ final class LoggedEntry {
     /** Empty for an entry of Raft's own; null until it has been seen in a log's cache. */
     @Nullable
     ByteString command;
+
+    /** Null unless it has been seen to be a configuration. */
+    @Nullable
+    RaftConfiguration members;
 
     LoggedEntry(LogPosition position) {
         this.position = position;

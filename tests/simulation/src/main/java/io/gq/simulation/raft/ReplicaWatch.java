@@ -8,12 +8,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.GroupStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +55,10 @@ final class ReplicaWatch {
         if (synced && !holds(flushed)) {
             history.violated("Lost entry", self + " had flushed " + flushed + ", and has restarted without it");
         }
+        RaftConfiguration stored = ((GroupStorage) replica.getRaftStorage()).readRaftConfiguration();
+        if (stored != null) { // the entries up to the checkpoint can be purged
+            history.checkMembers(self, "has stored", stored, log.getSnapshotIndex());
+        }
     }
 
     private void checkVote(Map.@Nullable Entry<Long, PeerId> last) {
@@ -88,6 +92,7 @@ final class ReplicaWatch {
         if (log.getLastCommittedIndex() > commitIndex) {
             commitIndex = log.getLastCommittedIndex();
             checkCommit(term == NO_TERM ? ledTerm : term);
+            history.checkMembers(self, "uses", replica.getRaftConf(), commitIndex);
         }
         ledTerm = term;
         if (term != NO_TERM) {
@@ -131,12 +136,11 @@ final class ReplicaWatch {
         cutAt(from);
         for (long index = from; index <= last.getIndex(); index++) {
             LoggedEntry previous = at(index - 1);
-            LogEntryProto cached = log.getIfCached(index);
             entries.add(history.logged(
                     self,
                     new LogPosition(log.getTermIndex(index).getTerm(), index),
                     previous == null ? LoggedEntry.UNKNOWN_TERM : previous.position.term(),
-                    cached == null ? null : cached.getStateMachineLogEntry().getLogData()));
+                    log.getIfCached(index)));
         }
     }
 
