@@ -124,6 +124,7 @@ public final class DistrustedGroups implements GroupTrust {
     DistrustedHolding trust(GroupId group, LogPosition expected, PayloadExamination payloads, Repair repair) {
         return examine(group, payloads, (salvage, holding) -> {
             checkApproved(group, holding.last(), expected);
+            wal.restore(group); // a replay must not bring back an earlier vote or the end of the log
             wal.ends().lowerLog(group, expected.index() + 1);
             repair.run(salvage);
             if (!registry.trust(group, expected)) {

@@ -62,10 +62,11 @@ final class GroupHistories {
                     Math.max(Math.max(knownTerm, leaderTerms.getOrDefault(group, 0L)), ownTerm(group)),
                     node.self().node());
             groups.get(group).ifPresent(open -> stop(open, expected));
-            distrusted.trust(group, expected, payloads, salvage -> {
-                groups.wal().restore(group); // a replay must not bring back an earlier vote or the end of the log
-                salvage.restart(expected, term, node.kind().raftPeer(node.self()));
-            });
+            distrusted.trust(
+                    group,
+                    expected,
+                    payloads,
+                    salvage -> salvage.restart(expected, term, node.kind().raftPeer(node.self())));
             LOG.warn("group restarted with this replica as its only member group={} term={}", group, term);
         } finally {
             changing.remove(group);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * Real files, and beside each what a disk would have of it: only what was written here and then forced. A force that fails drops what it
@@ -22,6 +23,7 @@ final class SyncedFiles implements StorageFiles {
     private final StorageFiles files = new NioStorageFiles();
     private final Map<Path, byte[]> disk = new ConcurrentHashMap<>();
     final AtomicBoolean failNextForce = new AtomicBoolean();
+    volatile Predicate<Path> undeletable = path -> false;
 
     /** The disk has the file as it is now. */
     void synced(Path path) throws IOException {
@@ -75,6 +77,9 @@ final class SyncedFiles implements StorageFiles {
 
     @Override
     public void delete(Path path) throws IOException {
+        if (undeletable.test(path)) {
+            throw new IOException(path + ": delete: Input/output error");
+        }
         files.delete(path);
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.Feature;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.LogPosition;
+import io.gq.core.replication.PayloadExtent;
 import io.gq.raft.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +74,24 @@ final class WalRecoveryTest {
                 .isFalse();
         replica.host.stop();
         assertThat(raft.resolve("wal")).isEmptyDirectory();
+    }
+
+    @Test
+    void shouldNotReplayEntriesThatARecoveryHasCutOff() throws Exception {
+        appendVoteAndLosePower();
+        SyncedFiles files = new SyncedFiles();
+        files.undeletable = path -> path.startsWith(raft.resolve("wal"));
+        replica.host.files = files;
+        replica.host.start();
+        GroupTrust trust = replica.host.raft.distrusted();
+        trust.add(replica.group, Distrust.damaged("the payload of entry 1 is corrupt"));
+
+        trust.trust(
+                replica.group, new LogPosition(1, 0), (group, tail) -> new PayloadExtent(LogPosition.NONE, 1, 0, 0));
+        replica.host.stop();
+        replica.host.start();
+
+        assertThat(replica.host.open(replica.group, List.of()).lastEntry()).isEqualTo(new LogPosition(1, 0));
     }
 
     @Test
