@@ -144,7 +144,7 @@ final class GroupFiles {
     void create(GroupId group, List<PeerId> founders, RaftStorageMetadata vote, LogPosition dismissal)
             throws IOException {
         registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATING, founders));
-        ends.lowerLog(group, 0);
+        ends.resetLog(group);
         format(group, vote);
         registry.put(
                 group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, founders, Distrust.UNSYNCED, dismissal));
@@ -217,7 +217,7 @@ final class GroupFiles {
     void delete(GroupId group, StateMachineFactory factory) throws IOException {
         Directories.delete(disk, directory(group));
         factory.delete(group);
-        ends.lowerLog(group, 0);
+        ends.removeLog(group);
         registry.remove(group);
     }
 

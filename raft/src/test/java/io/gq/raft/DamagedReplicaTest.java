@@ -26,6 +26,8 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy that is, or is taken for, damaged: nothing of it is given up while the group may need it. */
 @Tag("slow")
@@ -98,6 +100,27 @@ final class DamagedReplicaTest {
             cluster.awaitWords(group, List.of("+w0", "+w1", "+w2", "+w3", "+w4", "after"));
             assertThat(Directories.list(DISK, rebuilt.home.resolve("raft/damaged")))
                     .hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldOpenWhenOnlyALaterBlockOfItsFirstWriteReachedTheDisk(boolean journaled) throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            TestCluster.Host host = replica.host;
+            GroupId group = journaled
+                    ? host.raft
+                            .found(TestCluster.newGroup(), replica.founders(), host)
+                            .id()
+                    : replica.group;
+            host.stop();
+            loseFirstBlockOfLastWrite(
+                    Files.writeString(host.groupDirectory(group).resolve("current/log_inprogress_0"), "RaftLog1"));
+            host.storedLevel = host.featureLevel;
+
+            host.start();
+
+            assertThat(host.open(group, List.of()).lastEntry().index()).isNegative();
         }
     }
 

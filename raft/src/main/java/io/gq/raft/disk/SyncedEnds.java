@@ -45,6 +45,8 @@ public final class SyncedEnds implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncedEnds.class);
     private static final int SLOTS_MIN = 64;
+    /** The end of a log that has no slot. An end of 0 says more: that the log has acknowledged nothing. */
+    private static final long ABSENT = -1;
 
     private final StorageFiles files;
     private final Path path;
@@ -160,7 +162,7 @@ public final class SyncedEnds implements AutoCloseable {
      */
     public synchronized long acknowledgedEnd(GroupId group) {
         long end = end(logKey(group));
-        return !corrupt && (opened.contains(group) || (inUse && end > 0)) ? end : UNKNOWN_END;
+        return !corrupt && end != ABSENT && (inUse || opened.contains(group)) ? end : UNKNOWN_END;
     }
 
     /**
@@ -172,9 +174,10 @@ public final class SyncedEnds implements AutoCloseable {
             throws IOException, DamagedReplicaException {
         checkLog(group, Math.max(endIndex, checkpointIndex + 1));
         synchronized (this) {
-            if (endIndex > end(logKey(group))) {
+            if (endIndex > Math.max(0, end(logKey(group)))) {
                 setRequired(group, endIndex);
             }
+            addLog(group);
             opened.add(group);
         }
         if (endIndex > 0) {
@@ -182,9 +185,16 @@ public final class SyncedEnds implements AutoCloseable {
         }
     }
 
+    /** Records an end of 0, unless the log has an end. The group's own files must hold nothing acknowledged. */
+    public synchronized void addLog(GroupId group) throws IOException {
+        if (end(logKey(group)) == ABSENT) {
+            set(logKey(group), 0);
+        }
+    }
+
     /** The group's own files hold the entries before the index. */
     public synchronized void raiseLog(GroupId group, long endIndex) throws IOException {
-        if (endIndex > end(logKey(group))) {
+        if (endIndex > Math.max(0, end(logKey(group)))) {
             set(logKey(group), endIndex);
         }
     }
@@ -195,11 +205,26 @@ public final class SyncedEnds implements AutoCloseable {
             if (endIndex < end(logKey(group))) {
                 setRequired(group, endIndex);
             }
-            if (endIndex == 0) {
-                opened.remove(group); // it may be deleted
+        }
+        syncRequired();
+    }
+
+    /** Must precede creating an empty log, in place of any other. Durable when it returns. */
+    public void resetLog(GroupId group) throws IOException {
+        synchronized (this) {
+            if (end(logKey(group)) != 0) {
+                setRequired(group, 0);
             }
         }
         syncRequired();
+    }
+
+    /** Frees the slot of a deleted log. Durable when it returns. */
+    public void removeLog(GroupId group) throws IOException {
+        synchronized (this) {
+            opened.remove(group);
+        }
+        lowerLog(group, ABSENT);
     }
 
     private void setRequired(GroupId group, long endIndex) throws IOException {
@@ -216,7 +241,7 @@ public final class SyncedEnds implements AutoCloseable {
     /** Returns the groups whose own files have held entries. */
     public synchronized List<GroupId> logs() {
         return slots.stream()
-                .filter(slot -> slot.kind() == EndSlot.Kind.LOG)
+                .filter(slot -> slot.kind() == EndSlot.Kind.LOG && slot.end() > 0)
                 .map(slot -> new GroupId(slot.id()))
                 .toList();
     }
@@ -232,7 +257,7 @@ public final class SyncedEnds implements AutoCloseable {
 
     /** @param position 0 if the file is about to be deleted */
     public synchronized void setWalFile(UUID id, long position) throws IOException {
-        set(new Key(EndSlot.Kind.WAL, id), position);
+        set(new Key(EndSlot.Kind.WAL, id), position == 0 ? ABSENT : position);
     }
 
     private static Key logKey(GroupId group) {
@@ -241,7 +266,7 @@ public final class SyncedEnds implements AutoCloseable {
 
     private synchronized long end(Key key) {
         Integer number = numbers.get(key);
-        return number == null ? 0 : slots.get(number).end();
+        return number == null ? ABSENT : slots.get(number).end();
     }
 
     private void set(Key key, long end) throws IOException {
@@ -249,12 +274,12 @@ public final class SyncedEnds implements AutoCloseable {
             return;
         }
         boolean stores = !corrupt && isEnabled();
-        if (stores && end(key) == 0 && free.isEmpty()) {
+        if (stores && end(key) == ABSENT && free.isEmpty()) {
             reserve(slots.size() + 1); // first, so that a full disk fails only the log that needs the slot
         }
         int number = numbers.computeIfAbsent(key, unused -> allocate());
-        slots.set(number, end == 0 ? EndSlot.FREE : new EndSlot(key.kind(), key.id(), end));
-        if (end == 0) {
+        slots.set(number, end == ABSENT ? EndSlot.FREE : new EndSlot(key.kind(), key.id(), end));
+        if (end == ABSENT) {
             numbers.remove(key);
             free.set(number);
         }

@@ -80,6 +80,7 @@ final class WalReplay {
         applyPayloads(changes.payloads, payloadDirectory);
         applyLog(changes.log, directory);
         if (registration != null) {
+            ends.addLog(group);
             creations.register(group, registration);
         } else if (changes.vote != null) {
             applyVote(changes.vote, directory.resolve(VoteFile.NAME));

@@ -88,7 +88,7 @@ final class SyncedEndsTest {
         SyncedEnds ends = read(disk, ROOT);
         for (int group = 0; group < 1_000; group++) {
             ends.raiseLog(group(group), 5);
-            ends.lowerLog(group(group), 0);
+            ends.removeLog(group(group));
         }
 
         assertThat(disk.bytes(FILE)).hasSize(4096);
