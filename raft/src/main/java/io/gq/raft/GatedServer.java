@@ -108,9 +108,16 @@ final class GatedServer implements InvocationHandler {
     /** A heartbeat waits for no disk: it is answered where it is read. */
     private CompletableFuture<AppendEntriesReplyProto> append(HostedGroup group, AppendEntriesRequestProto request)
             throws IOException {
-        return request.getEntriesCount() == 0
-                ? PooledDivision.inPlace(group.division(), () -> server.appendEntriesAsync(request))
-                : RepeatedAppends.append(group.division(), request, server::appendEntriesAsync);
+        RaftServer.Division division = group.division();
+        if (request.getEntriesCount() == 0) {
+            return PooledDivision.inPlace(division, () -> server.appendEntriesAsync(request));
+        }
+        CompletableFuture<AppendEntriesReplyProto> reply =
+                RepeatedAppends.append(division, request, server::appendEntriesAsync);
+        if (request.getInitializing()) {
+            VotingRights.startIfMember(division);
+        }
+        return reply;
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.gq.raft;
 
 import io.gq.core.replication.DamagedReplicaException;
-import io.gq.core.replication.LogPosition;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.wal.GroupLogFiles;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,8 +60,8 @@ final class GroupOwner implements MachineOwner {
     }
 
     @Override
-    public LogPosition dismissal() {
-        return groups.dismissal(hosted().id());
+    public VotingRights.Origin origin() {
+        return groups.origin(hosted().id());
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.gq.raft;
 
-import io.gq.core.replication.LogPosition;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.wal.GroupLogFiles;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /** To whom {@link RatisStateMachine} tells what happens to its group. All calls return at once. */
@@ -13,8 +13,7 @@ interface MachineOwner {
     /** The threads on which the group runs. */
     IoThreads io();
 
-    /** The dismissal after which the replica was opened empty; {@link LogPosition#NONE} if none is recorded. */
-    LogPosition dismissal();
+    VotingRights.Origin origin();
 
     /** Returns the files to which the group writes its log and votes. The caller closes them. */
     GroupLogFiles openLogFiles(RaftStorageMetadata vote, GroupLogFiles.Change syncPayloads);

@@ -33,7 +33,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.DivisionStart;
+import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.storage.GroupStorage;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,8 +127,11 @@ final class OpenGroups {
         return get(group).map(RatisGroup::hosted);
     }
 
-    LogPosition dismissal(GroupId group) {
-        return files.registry().find(group).map(GroupRegistry.Entry::dismissal).orElse(LogPosition.NONE);
+    VotingRights.Origin origin(GroupId group) {
+        return files.registry()
+                .find(group)
+                .map(entry -> new VotingRights.Origin(!entry.founders().isEmpty(), entry.dismissal()))
+                .orElse(new VotingRights.Origin(false, LogPosition.NONE));
     }
 
     Optional<ByteBuffer> unstoredRegistration(GroupId group) {
@@ -185,6 +190,7 @@ final class OpenGroups {
      */
     void renew(HostedGroup hosted, MachineOwner owner) throws IOException, DamagedReplicaException {
         StateMachine machine = hosted.machine().machine();
+        boolean started = hosted.division().getInfo().getLifeCycleState() == LifeCycle.State.RUNNING;
         takeOut(hosted);
         wal.restore(hosted.id());
         RecoveredLog log = RecoveredLog.read(
@@ -203,6 +209,9 @@ final class OpenGroups {
                 new RatisStateMachine(hosted.id(), machine, log, hosted.proposals(), config, environment, owner),
                 environment.scheduler());
         add(hosted);
+        if (started) { // a replica that was removed meanwhile reports that only at its election timeout
+            VotingRights.start(hosted.division(), "renewed");
+        }
     }
 
     private void takeOut(HostedGroup hosted) {

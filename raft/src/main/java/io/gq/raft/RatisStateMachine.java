@@ -161,7 +161,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     public void initialize(RaftServer server, RaftGroupId id, RaftStorage storage) throws IOException {
         super.initialize(server, id, storage);
         RaftServer.Division initialized = server.getDivision(id);
-        PooledDivision.install(initialized, this, owner.dismissal(), owner.io(), environment.scheduler());
+        PooledDivision.install(initialized, this, owner.origin(), owner.io(), environment.scheduler());
         GroupLogFiles files = owner.openLogFiles(recovered.vote(), data::syncJournaled);
         logFiles = files;
         firstVote = owner.create(files).thenApply(durable -> recovered.vote().getTerm() == 1);

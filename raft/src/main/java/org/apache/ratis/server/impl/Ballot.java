@@ -5,6 +5,7 @@ import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.impl.LeaderElection.Phase;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ final class Ballot {
 
     private final RaftPeerId self;
     private final RaftConfigurationImpl members;
+    private final Phase phase;
     private final long term;
     private final boolean countsEmptyLogs;
     private final Set<RaftPeerId> granted = new HashSet<>();
@@ -33,9 +35,10 @@ final class Ballot {
     private boolean decided;
 
     /** @param countsEmptyLogs see {@link VotingRights#countsEmptyLogs} */
-    Ballot(RaftPeerId self, RaftConfigurationImpl members, long term, boolean countsEmptyLogs) {
+    Ballot(RaftPeerId self, RaftConfigurationImpl members, Phase phase, long term, boolean countsEmptyLogs) {
         this.self = self;
         this.members = members;
+        this.phase = phase;
         this.term = term;
         this.countsEmptyLogs = countsEmptyLogs;
         this.outstanding = members.getOtherPeers(self).size();
@@ -67,7 +70,10 @@ final class Ballot {
             return members.hasMajority(granted, self) ? decide(Verdict.WON, term) : ifComplete();
         }
         denied.add(voter);
-        return members.majorityRejectVotes(denied) ? decide(Verdict.LOST, term) : ifComplete();
+        // A pre-vote waits for all, because the slowest response may always be the leader's dismissal.
+        return phase == Phase.ELECTION && members.majorityRejectVotes(denied)
+                ? decide(Verdict.LOST, term)
+                : ifComplete();
     }
 
     /** An empty log is reported as term 0 and index -1. A voter that reports nothing counts. */
@@ -82,7 +88,7 @@ final class Ballot {
     }
 
     synchronized @Nullable Result expire() {
-        return end(Verdict.UNDECIDED);
+        return end(members.majorityRejectVotes(denied) ? Verdict.LOST : Verdict.UNDECIDED);
     }
 
     private @Nullable Result ifComplete() {

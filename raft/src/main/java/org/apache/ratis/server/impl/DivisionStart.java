@@ -52,7 +52,7 @@ public final class DivisionStart {
         if (!division.start()) {
             return false;
         }
-        VotingRights.afterStart(division);
+        VotingRights.startIfMember(division);
         return true;
     }
 }

@@ -1,6 +1,5 @@
 package org.apache.ratis.server.impl;
 
-import io.gq.core.replication.LogPosition;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.internals.RatisInternals;
 import io.gq.raft.transport.IoThreads;
@@ -20,15 +19,11 @@ public final class PooledDivision {
 
     private PooledDivision() {}
 
-    /**
-     * To be called when the group's machine is initialized: nothing of the group runs before that.
-     *
-     * @param dismissal see {@link VotingRights#isSuspended}
-     */
+    /** To be called when the group's machine is initialized: nothing of the group runs before that. */
     public static void install(
             RaftServer.Division division,
             UpdatedMachine machine,
-            LogPosition dismissal,
+            VotingRights.Origin origin,
             IoThreads threads,
             Scheduler scheduler) {
         RaftServerImpl server = (RaftServerImpl) division;
@@ -38,7 +33,7 @@ public final class PooledDivision {
         try {
             ((ExecutorService) RatisInternals.value(server, "serverExecutor")).shutdown();
             RatisInternals.set(server, "serverExecutor", new GroupTasks(runtime));
-            RatisInternals.set(server, "role", new PooledRole(server.getId(), runtime, dismissal));
+            RatisInternals.set(server, "role", new PooledRole(server.getId(), runtime, origin));
             RatisInternals.set(server.getState(), "stateMachineUpdater", updater);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("unsupported Ratis version; gq requires 3.3.0", e);

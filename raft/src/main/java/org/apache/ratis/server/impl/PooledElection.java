@@ -74,8 +74,8 @@ final class PooledElection {
     }
 
     private void ask(Phase phase, ConfAndTerm round) {
-        Ballot ballot =
-                new Ballot(server.getId(), round.getConf(), round.getTerm(), VotingRights.countsEmptyLogs(server));
+        Ballot ballot = new Ballot(
+                server.getId(), round.getConf(), phase, round.getTerm(), VotingRights.countsEmptyLogs(server));
         Ballot.Result immediate = ballot.open();
         if (immediate != null) {
             report(phase, round, immediate);

@@ -1,6 +1,5 @@
 package org.apache.ratis.server.impl;
 
-import io.gq.core.replication.LogPosition;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +12,7 @@ import org.apache.ratis.util.Preconditions;
 final class PooledRole extends RoleInfo {
 
     private final GroupRuntime runtime;
-    private final LogPosition dismissal;
+    private final VotingRights.Origin origin;
     private final AtomicReference<PooledLeader> leader = new AtomicReference<>();
     private final AtomicReference<ElectionTimer> follower = new AtomicReference<>();
     private final AtomicReference<PooledElection> candidate = new AtomicReference<>();
@@ -22,14 +21,14 @@ final class PooledRole extends RoleInfo {
     /** Whether this replica has led, and has not stopped being {@link ElectionTimer#isDeposed deposed} since. It outlasts a pre-vote. */
     private volatile boolean led;
 
-    PooledRole(RaftPeerId id, GroupRuntime runtime, LogPosition dismissal) {
+    PooledRole(RaftPeerId id, GroupRuntime runtime, VotingRights.Origin origin) {
         super(id);
         this.runtime = runtime;
-        this.dismissal = dismissal;
+        this.origin = origin;
     }
 
-    LogPosition dismissal() {
-        return dismissal;
+    VotingRights.Origin origin() {
+        return origin;
     }
 
     /**

@@ -3,6 +3,7 @@ package org.apache.ratis.server.impl;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.internals.RatisInternals;
 import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -16,6 +17,14 @@ import org.apache.ratis.util.LifeCycle;
  */
 public final class VotingRights {
 
+    /**
+     * How a replica's files came to be.
+     *
+     * @param founder whether they were created with the group
+     * @param dismissal the entry after which they were created empty; {@link LogPosition#NONE} if none is recorded
+     */
+    public record Origin(boolean founder, LogPosition dismissal) {}
+
     private VotingRights() {}
 
     /**
@@ -24,7 +33,7 @@ public final class VotingRights {
      */
     public static boolean isSuspended(RaftServer.Division division) {
         RaftServerImpl server = (RaftServerImpl) division;
-        LogPosition dismissal = dismissal(server);
+        LogPosition dismissal = origin(server).dismissal();
         if (dismissal.index() < 0) {
             return false;
         }
@@ -44,29 +53,45 @@ public final class VotingRights {
             if (isSuspended(server)) {
                 throw new IOException(server.getMemberId() + " cannot vote until it has caught up.");
             }
-            startIfIntact(server, "vote request");
-        }
-    }
-
-    /**
-     * Ratis starts no election timer in a joining voter that is reopened under the joint configuration. If that entry was lost with its
-     * leader, nobody would ever contact the replica, and only a candidate learns that it is {@link #isOutsider no member}.
-     */
-    static void afterStart(RaftServerImpl server) {
-        synchronized (server) {
-            if (server.getRaftConf().containsInConf(server.getId()) && !isSuspended(server)) {
-                startIfIntact(server, "reopened while joining");
+            if (isIntact(server)) {
+                start(server, "vote request");
             }
         }
     }
 
-    private static void startIfIntact(RaftServerImpl server, String reason) {
-        boolean intact = dismissal(server).index() >= 0 || server.getRaftConf().containsInOldConf(server.getId());
-        if (intact
-                && lifeCycle(server).compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)
-                && server.getRole().getFollowerState().isEmpty()) {
-            server.getRole().startFollowerState(server, reason);
+    /**
+     * Starts the election timer of a replica that its own log makes a member. Ratis waits for an append from a leader that has finished the
+     * admission. If the entry is lost with that leader, none ever arrives, and only a candidate learns that it is {@link #isOutsider no member}.
+     */
+    public static void startIfMember(RaftServer.Division division) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        synchronized (server) {
+            RaftConfigurationImpl members = server.getRaftConf();
+            boolean member = members.containsInConf(server.getId(), RaftPeerRole.LISTENER)
+                    || (members.containsInConf(server.getId()) && isIntact(server));
+            if (member && !isSuspended(server)) {
+                start(server, "admitted");
+            }
         }
+    }
+
+    /** Starts the election timer and allows votes, whatever the configuration is. Does nothing if the replica has started. */
+    public static void start(RaftServer.Division division, String reason) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        synchronized (server) {
+            if (lifeCycle(server).compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)
+                    && server.getRole().getFollowerState().isEmpty()) {
+                server.getRole().startFollowerState(server, reason);
+            }
+        }
+    }
+
+    /** Whether a replica that is not suspended is known to have lost no vote or entry that still counts. */
+    private static boolean isIntact(RaftServerImpl server) {
+        Origin origin = origin(server);
+        return origin.founder()
+                || origin.dismissal().index() >= 0
+                || server.getRaftConf().containsInOldConf(server.getId());
     }
 
     /**
@@ -108,8 +133,8 @@ public final class VotingRights {
                 || (server.getStateMachine() instanceof UpdatedMachine machine && machine.lostLogsAreDetected());
     }
 
-    private static LogPosition dismissal(RaftServerImpl server) {
-        return ((PooledRole) server.getRole()).dismissal();
+    private static Origin origin(RaftServerImpl server) {
+        return ((PooledRole) server.getRole()).origin();
     }
 
     private static LifeCycle lifeCycle(RaftServerImpl server) {

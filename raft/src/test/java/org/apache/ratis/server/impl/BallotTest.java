@@ -11,6 +11,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.impl.Ballot.Result;
 import org.apache.ratis.server.impl.Ballot.Verdict;
+import org.apache.ratis.server.impl.LeaderElection.Phase;
 import org.junit.jupiter.api.Test;
 
 final class BallotTest {
@@ -72,7 +73,7 @@ final class BallotTest {
                 .build();
 
         assertThat(ballot(members(1, 2, 3)).count(id(2), empty)).isNull();
-        assertThat(new Ballot(id(1), members(1, 2, 3).build(), TERM, true).count(id(2), empty))
+        assertThat(new Ballot(id(1), members(1, 2, 3).build(), Phase.ELECTION, TERM, true).count(id(2), empty))
                 .isEqualTo(WON);
     }
 
@@ -103,6 +104,21 @@ final class BallotTest {
     }
 
     @Test
+    void shouldWaitForTheLeadersDismissalInAPreVoteThatIsLost() {
+        Ballot led = new Ballot(id(1), members(1, 2, 3, 4).build(), Phase.PRE_VOTE, TERM, false);
+        Ballot leaderless = new Ballot(id(1), members(1, 2, 3, 4).build(), Phase.PRE_VOTE, TERM, false);
+        for (Ballot ballot : List.of(led, leaderless)) {
+            assertThat(ballot.count(id(2), vote(false))).isNull();
+            assertThat(ballot.count(id(3), vote(false))).isNull();
+        }
+
+        assertThat(led.count(
+                        id(4), vote(false).toBuilder().setShouldShutdown(true).build()))
+                .isEqualTo(new Result(Verdict.DISMISSED, TERM));
+        assertThat(leaderless.expire()).isEqualTo(LOST);
+    }
+
+    @Test
     void shouldBeDismissedIfItIsNoMember() {
         Result dismissed = new Result(Verdict.DISMISSED, TERM);
         RequestVoteReplyProto leave =
@@ -113,7 +129,7 @@ final class BallotTest {
     }
 
     private static Ballot ballot(RaftConfigurationImpl.Builder members) {
-        return new Ballot(id(1), members.build(), TERM, false);
+        return new Ballot(id(1), members.build(), Phase.ELECTION, TERM, false);
     }
 
     private static RaftConfigurationImpl.Builder members(int... nodes) {
