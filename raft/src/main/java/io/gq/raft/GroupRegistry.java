@@ -166,15 +166,16 @@ final class GroupRegistry {
     }
 
     /**
-     * Returns false, and changes nothing, unless the group is distrusted. A dismissal after the last entry is forgotten, because it would
-     * keep the replica from voting and the operator's recovery counts on that vote.
+     * Returns false, and changes nothing, unless the group is distrusted. A dismissal after the last entry is moved before the first, because it
+     * would keep the replica from voting and the operator's recovery counts on that vote.
      */
     boolean trust(GroupId group, LogPosition last) throws IOException {
         synchronized (lock(group)) {
             Optional<Entry> known = find(group).filter(entry -> entry.state() == State.DISTRUSTED);
             if (known.isPresent()) {
                 LogPosition dismissal = known.get().dismissal();
-                LogPosition reached = last.compareTo(dismissal) >= 0 ? dismissal : LogPosition.NONE;
+                LogPosition start = last.index() < 0 ? LogPosition.NONE : new LogPosition(0, 0);
+                LogPosition reached = last.compareTo(dismissal) >= 0 ? dismissal : start;
                 put(group, new Entry(State.CREATED, known.get().founders(), Distrust.UNSYNCED, reached));
             }
             return known.isPresent();

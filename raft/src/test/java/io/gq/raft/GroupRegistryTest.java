@@ -52,7 +52,7 @@ final class GroupRegistryTest {
         registry.distrust(GROUP, Distrust.UNSYNCED);
         registry.trust(GROUP, new LogPosition(2, lastIndex));
 
-        assertThat(registry.find(GROUP).orElseThrow().dismissal()).isEqualTo(kept ? dismissal : LogPosition.NONE);
+        assertThat(registry.find(GROUP).orElseThrow().dismissal()).isEqualTo(kept ? dismissal : new LogPosition(0, 0));
     }
 
     @Test

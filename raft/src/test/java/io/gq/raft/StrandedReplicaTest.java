@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
+import io.gq.core.replication.PayloadExtent;
 import io.gq.raft.internals.RatisInternals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,10 +52,7 @@ final class StrandedReplicaTest {
         replica.host.raft.close(replica.group);
         replica.host.open(replica.group, List.of());
 
-        var request = replica.leader(THIRD, 2).requestVote(TermIndex.valueOf(1, 1), false);
-
-        assertThat(replica.gated().requestVote(request).getServerReply().getSuccess())
-                .isTrue();
+        assertVotes();
     }
 
     @ParameterizedTest
@@ -70,6 +68,25 @@ final class StrandedReplicaTest {
     }
 
     @Test
+    void shouldVoteWhileItJoinsIfItWasRecoveredBeforeItReachedItsDismissal() throws IOException {
+        RaftHost raft = replica.host.raft;
+        raft.delete(replica.group, replica.host);
+        raft.openEmpty(replica.group, new LogPosition(1, 9), replica.host);
+        copy(REMOVAL, admission(true));
+        raft.close(replica.group);
+        raft.distrusted().add(replica.group, Distrust.UNSYNCED);
+
+        raft.distrusted()
+                .trust(
+                        replica.group,
+                        new LogPosition(1, 1),
+                        (group, tail) -> new PayloadExtent(LogPosition.NONE, 2, 0, 0));
+        replica.host.open(replica.group, List.of());
+
+        assertVotes();
+    }
+
+    @Test
     void shouldReportItsRemovalAfterItWasRenewed() throws Exception {
         copy(REMOVAL);
 
@@ -78,6 +95,12 @@ final class StrandedReplicaTest {
 
         await().atMost(TestCluster.LONG).until(() -> replica.host.failures.containsKey(replica.group));
         assertThat(replica.host.failures.get(replica.group).kind()).isEqualTo(GroupFailure.Kind.DISMISSED);
+    }
+
+    private void assertVotes() throws IOException {
+        var request = replica.leader(THIRD, 2).requestVote(TermIndex.valueOf(1, 1), false);
+        assertThat(replica.gated().requestVote(request).getServerReply().getSuccess())
+                .isTrue();
     }
 
     private LogEntryProto admission(boolean voter) {

@@ -97,7 +97,8 @@ final class Ballot {
 
     /** The only voter of a group that is gaining its second has every committed entry, and nobody can win without its vote. */
     private @Nullable Result end(Verdict otherwise) {
-        boolean won = !isLeaving() && (members.hasMajority(granted, self) || members.isSingleMode(self));
+        boolean won = !isLeaving()
+                && (members.hasMajority(granted, self) || (members.isSingleMode(self) && denied.isEmpty()));
         return decide(won ? Verdict.WON : otherwise, term);
     }
 

@@ -13,6 +13,8 @@ import org.apache.ratis.server.impl.Ballot.Result;
 import org.apache.ratis.server.impl.Ballot.Verdict;
 import org.apache.ratis.server.impl.LeaderElection.Phase;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class BallotTest {
     private static final long TERM = 7;
@@ -83,6 +85,16 @@ final class BallotTest {
         assertThat(ballot(members(1, 2).setOldConf(members(1).build())).failed())
                 .isEqualTo(WON);
         assertThat(ballot(members(1, 2)).failed()).isEqualTo(LOST);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Phase.class)
+    void shouldLoseAsTheSingleVoterIfTheJoiningOneDeniesIt(Phase phase) {
+        RaftConfigurationImpl joint =
+                members(1, 2).setOldConf(members(1).build()).build();
+
+        assertThat(new Ballot(id(1), joint, phase, TERM, false).count(id(2), vote(false)))
+                .isEqualTo(LOST);
     }
 
     @Test
