@@ -88,7 +88,7 @@ public final class FakeLeader {
     }
 
     /** The entry of term 1 that made these the members. */
-    static LogEntryProto configuration(long index, List<PeerId> members) {
+    public static LogEntryProto configuration(long index, List<PeerId> members) {
         RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
         members.forEach(member -> configuration.addPeers(proto(member)));
         return LogEntryProto.newBuilder()

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,6 +164,13 @@ public final class ConfigurationFile {
         if (applied.isPresent() && !covers(applied.get())) {
             written(applied.get());
         }
+    }
+
+    /** Whether the file is intact and has these members, at any index. */
+    boolean names(RaftConfigurationProto members) throws IOException {
+        return parse(file)
+                .filter(stored -> stored.getConfigurationEntry().equals(members))
+                .isPresent();
     }
 
     private boolean covers(LogEntryProto entry) throws IOException {
