@@ -20,11 +20,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -81,7 +84,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     private volatile CompletableFuture<Boolean> firstVote = CompletableFuture.completedFuture(false);
     private volatile @Nullable AppendGate gate;
     private volatile LogPosition applied;
-    private volatile LogPosition checkpointed;
+    private final AtomicReference<LogPosition> checkpointed;
     private volatile boolean broken;
 
     private long ledTerm = -1;
@@ -117,8 +120,8 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
                 payloads);
         this.members = new MemberConfiguration(environment.files(), group, this::currentDirectory, this::cannotKeep);
         this.copy = new SnapshotCopy(group, machine, lock, environment, owner, members::beforeInstall);
-        this.checkpointed = machine.checkpointed();
-        this.applied = checkpointed;
+        this.applied = machine.checkpointed();
+        this.checkpointed = new AtomicReference<>(applied);
         this.waiters = new AppliedWaiters(applied.index());
     }
 
@@ -144,7 +147,11 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     }
 
     LogPosition checkpointed() {
-        return checkpointed;
+        return checkpointed.get();
+    }
+
+    private void raiseCheckpoint(LogPosition position) {
+        checkpointed.accumulateAndGet(position, BinaryOperator.maxBy(Comparator.comparingLong(LogPosition::index)));
     }
 
     private RaftServer.Division division() {
@@ -181,8 +188,10 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
+    /** Ratis is about to empty its log for an installed snapshot. From then on, elections compare candidates with the checkpoint. */
     @Override
     public void pause() {
+        raiseCheckpoint(machine.checkpointed());
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -191,9 +200,10 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     @Override
     public void reinitialize() {
         getLifeCycle().transition(LifeCycle.State.STARTING);
-        checkpointed = machine.checkpointed();
-        members.afterInstall(checkpointed);
-        applied = checkpointed;
+        LogPosition installed = machine.checkpointed();
+        raiseCheckpoint(installed);
+        members.afterInstall(installed);
+        applied = installed;
         waiters.applied(applied.index());
         copy.loaded();
         getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -370,14 +380,14 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         } finally {
             lock.unlock();
         }
-        checkpointed = position;
+        raiseCheckpoint(position);
         purge.upTo(position.index(), division());
         return position.index();
     }
 
     void purgeLog() {
         if (!broken && !copy.running()) {
-            purge.upTo(checkpointed.index(), division());
+            purge.upTo(checkpointed().index(), division());
         }
     }
 
@@ -398,7 +408,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
 
     /** One beyond the applied index is an installed snapshot, which Ratis must load first. */
     private boolean isNew(LogPosition checkpoint) {
-        return checkpoint.index() > checkpointed.index()
+        return checkpoint.index() > checkpointed().index()
                 && checkpoint.index() <= applied.index()
                 && !broken
                 && !copy.running();
@@ -410,14 +420,14 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         if (!isNew(position)) {
             return -1;
         }
-        checkpointed = position;
+        raiseCheckpoint(position);
         purge.upTo(position.index(), division());
         return position.index();
     }
 
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
-        LogPosition position = checkpointed;
+        LogPosition position = checkpointed();
         return position.index() < 0 ? null : new Checkpoint(position);
     }
 

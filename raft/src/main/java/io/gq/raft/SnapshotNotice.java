@@ -90,13 +90,23 @@ final class SnapshotNotice {
         machine.members().givenOfSnapshot(ofSnapshot.get());
         try {
             CompletableFuture<?> unused = group.gate().between(() -> {
-                reply.complete(server.installSnapshot(asking.build()));
+                reply.complete(
+                        machine.copy().waitsToBeLoaded()
+                                ? load(asking.build())
+                                : server.installSnapshot(asking.build()));
                 return reply;
             });
         } finally {
             machine.members().givenOfSnapshot(null);
         }
         return reply.join();
+    }
+
+    /** Ratis releases the monitor before it takes the members. The replica could then campaign with the snapshot's log and its former members. */
+    private InstallSnapshotReplyProto load(InstallSnapshotRequestProto notice) throws IOException {
+        synchronized (group.division()) {
+            return server.installSnapshot(notice);
+        }
     }
 
     /** Ratis looks for the leader among the members where it begins an installation, and never ends one for which it did not find it. */

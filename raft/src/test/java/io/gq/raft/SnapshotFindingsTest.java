@@ -670,7 +670,7 @@ final class SnapshotFindingsTest {
     }
 
     /** A snapshot of a toy that has applied the words up to the index in term 1, and its configuration. */
-    private static SnapshotReader snapshot(long index, String... words) throws IOException {
+    static SnapshotReader snapshot(long index, String... words) throws IOException {
         LogEntryProto founders = FakeLeader.configuration(
                 0,
                 List.of(new PeerId(new NodeId(1), TestCluster.incarnation(1)), LoneReplica.SECOND, LoneReplica.THIRD));

@@ -55,6 +55,7 @@ public final class ToyMachine implements StateMachine, PayloadStore {
     volatile boolean readFails;
     final AtomicInteger readsFailed = new AtomicInteger();
     volatile boolean readDamaged;
+    volatile Runnable beforeCheckpointed = () -> {};
 
     ToyMachine(Path directory) {
         this.directory = directory;
@@ -143,6 +144,7 @@ public final class ToyMachine implements StateMachine, PayloadStore {
 
     @Override
     public LogPosition checkpointed() {
+        beforeCheckpointed.run();
         return checkpointed;
     }
 

@@ -77,8 +77,10 @@ enum PlantedRaftFault {
             "&& members.getPeer(follower) == null",
             "&& follower == null",
             "has no leader"),
-    OUTDATED_CONFIGURATION_FILE_IS_KEPT(
-            "io/gq/raft/disk/ConfigurationFile", "!covers(applied.get())", "!exists()", "Outdated members");
+    SNAPSHOT_IS_LOADED_BEFORE_ITS_MEMBERS(
+            "io/gq/raft/SnapshotNotice", "synchronized (group.division())", "synchronized (this)", "Outdated members"),
+    LOG_IS_EMPTIED_BEFORE_THE_SNAPSHOT_COUNTS(
+            "io/gq/raft/RatisStateMachine", "raiseCheckpoint(machine.checkpointed());", "", "Shortened log");
 
     private final String className;
     private final String right;

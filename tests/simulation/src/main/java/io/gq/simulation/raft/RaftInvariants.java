@@ -43,7 +43,7 @@ public final class RaftInvariants {
                 }
             }
             probe.forEachStarted((group, replica) -> {
-                ReplicaWatch watch = new ReplicaWatch(history(group), disks, replica, server.synced());
+                ReplicaWatch watch = new ReplicaWatch(history(group), disks, world.locks(), replica, server.synced());
                 if (watch.check()) {
                     replicas.add(watch);
                 }

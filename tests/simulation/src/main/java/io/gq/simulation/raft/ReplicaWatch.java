@@ -3,6 +3,7 @@ package io.gq.simulation.raft;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.log.GroupLog;
+import io.gq.simulation.world.Locks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.GroupStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Follows one replica from its start until it closes, and compares each change with the history of its group. */
@@ -24,6 +26,7 @@ final class ReplicaWatch {
 
     private final GroupHistory history;
     private final RaftInvariants.Disks disks;
+    private final Locks locks;
     private final RaftServer.Division replica;
     private final GroupLog log;
     private final PeerId self;
@@ -39,9 +42,15 @@ final class ReplicaWatch {
     private RaftConfiguration members;
 
     /** @param synced whether a flushed entry survives the loss of power */
-    ReplicaWatch(GroupHistory history, RaftInvariants.Disks disks, RaftServer.Division replica, boolean synced) {
+    ReplicaWatch(
+            GroupHistory history,
+            RaftInvariants.Disks disks,
+            Locks locks,
+            RaftServer.Division replica,
+            boolean synced) {
         this.history = history;
         this.disks = disks;
+        this.locks = locks;
         this.replica = replica;
         this.log = (GroupLog) replica.getRaftLog();
         this.self = PeerId.parse(replica.getId().toString());
@@ -92,7 +101,9 @@ final class ReplicaWatch {
         if (log.getLastCommittedIndex() > commitIndex) {
             commitIndex = log.getLastCommittedIndex();
             checkCommit(term == NO_TERM ? ledTerm : term);
-            history.checkMembers(self, "uses", replica.getRaftConf(), commitIndex);
+        }
+        if (open && !locks.isHeld(replica)) {
+            checkReadyForElection();
         }
         ledTerm = term;
         if (term != NO_TERM) {
@@ -203,6 +214,20 @@ final class ReplicaWatch {
 
     private boolean isDurable(LoggedEntry entry, PeerId peer) {
         return entry.flushedBy.contains(peer) && (entry.command == null || disks.mayHold(peer, entry.command));
+    }
+
+    /** A vote or a campaign can start whenever the replica's monitor is free, however unlikely it is that a seed hits that moment. */
+    private void checkReadyForElection() {
+        history.checkMembers(self, "uses", replica.getRaftConf(), commitIndex);
+        SnapshotInfo checkpoint = lastSeen == null ? replica.getStateMachine().getLatestSnapshot() : null;
+        TermIndex last = checkpoint == null ? lastSeen : checkpoint.getTermIndex();
+        long lastIndex = last == null ? -1 : last.getIndex();
+        if (lastIndex < commitIndex) {
+            history.violated(
+                    "Shortened log",
+                    self + " has committed index " + commitIndex + ", but would vote as if its log ended at "
+                            + lastIndex);
+        }
     }
 
     private void checkElection(long term) {

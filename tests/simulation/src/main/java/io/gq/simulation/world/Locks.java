@@ -40,6 +40,15 @@ public final class Locks {
         holders.add(Thread.currentThread());
     }
 
+    public boolean isHeld(Object monitor) {
+        for (Object held : monitors) {
+            if (held == monitor) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean isFree(Object monitor) {
         for (int i = monitors.size() - 1; i >= 0; i--) {
             if (monitors.get(i) == monitor) {
