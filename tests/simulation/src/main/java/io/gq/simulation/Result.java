@@ -56,7 +56,9 @@ record Result(
                 .trace()
                 .recentLines(line -> line.contains(subject) || line.contains(ratisName) || line.contains(" FAULT "))
                 .stream()
-                .map(line -> line.replace(" group=" + subject + " ", " "))
+                .map(line -> subject.isEmpty()
+                        ? line
+                        : line.replace(" group=" + subject, "").replace("@group-" + ratisName, ""))
                 .toList();
         return lines.subList(Math.max(0, lines.size() - LAST_EVENTS), lines.size());
     }

@@ -88,7 +88,7 @@ public final class SimulateCommand implements Callable<Integer> {
             names = "--clients",
             paramLabel = "fast|slow",
             description = "Use this pace in place of the seed's. With slow clients, a run is ten times as long.")
-    private Plan.@Nullable Pace pace;
+    private @Nullable String pace;
 
     @Option(
             names = "--tiered",
@@ -117,9 +117,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     public static void main(String[] arguments) {
         RepeatableJvm.require();
-        System.exit(new CommandLine(new SimulateCommand())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+        System.exit(new CommandLine(new SimulateCommand()).execute(arguments));
     }
 
     @Override
@@ -156,6 +154,7 @@ public final class SimulateCommand implements Callable<Integer> {
     private void checkOptions() {
         checkNames("--only", only, new WorkloadNames());
         checkNames("--faults", faults, new FaultNames());
+        checkNames("--clients", pace == null ? null : List.of(pace.toLowerCase(Locale.ROOT)), List.of("fast", "slow"));
         if (raft && (only != null || pace != null || tiered != null)) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -198,11 +197,18 @@ public final class SimulateCommand implements Callable<Integer> {
         if (!trace) {
             lastEvents.forEach(System.out::println);
         }
-        failure.printStackTrace(System.out);
+        // The Raft test's checks name themselves in the trace, so their stacks add nothing.
+        boolean explained = raft
+                && failure instanceof AssertionError
+                && failure.getCause() == null
+                && lastEvents.stream().anyMatch(line -> line.endsWith(failure.toString()));
+        if (!explained) {
+            failure.printStackTrace(System.out);
+        }
         System.out.println(
                 "Replay it with: tools/simulate.sh --seed " + seed + (raft ? " --raft" : "") + option("--only", only)
                         + option("--faults", faults)
-                        + (pace == null ? "" : " --clients " + pace.name().toLowerCase(Locale.ROOT))
+                        + (pace == null ? "" : " --clients " + pace)
                         + (tiered == null ? "" : " --tiered " + tiered) + " --trace");
     }
 
@@ -218,7 +224,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private Plan plan(long seed) {
         Plan drawn = tiered == null ? Plan.of(seed) : Plan.of(seed).withTiering(tiered);
-        Plan paced = pace == null ? drawn : drawn.withPace(pace);
+        Plan paced = pace == null ? drawn : drawn.withPace(Plan.Pace.valueOf(pace.toUpperCase(Locale.ROOT)));
         Plan plan = only == null
                 ? paced
                 : paced.withWorkloads(only.stream().distinct().toList());
@@ -244,7 +250,7 @@ public final class SimulateCommand implements Callable<Integer> {
             }
         }
         throw new ParameterException(
-                spec.commandLine(), "--seed: " + text + " (expected: a number, or an ascending range such as 1-100)");
+                spec.commandLine(), "--seeds: " + text + " (expected: a number, or an ascending range such as 1-100)");
     }
 
     private void checkNames(String option, @Nullable List<String> given, List<String> known) {

@@ -37,6 +37,21 @@ enum PlantedRaftFault {
             ">= round.firstCallIds.get(peer)",
             ">= round.firstCallIds.get(peer) - 1",
             "Unconfirmed read"),
+    READ_IS_CONFIRMED_BY_A_LEARNER(
+            "io/gq/raft/leader/ReadRounds",
+            "majority(configuration.getCurrentPeers(), leader.getId(), round.answered)",
+            "round.answered.size() >= configuration.getCurrentPeers().size() / 2",
+            "Unconfirmed read"),
+    JOINT_ELECTION_IGNORES_THE_OLD_VOTERS(
+            "org/apache/ratis/server/impl/Ballot",
+            "return members.hasMajority(",
+            "return members.getConf().hasMajority(",
+            "Too few votes"),
+    TRUNCATED_ENTRIES_ARE_REPLAYED(
+            "io/gq/raft/wal/GroupLogFiles",
+            "finish();\n            wal.release(group);",
+            "finish();",
+            "corrupt although its disk lost nothing|Lost entry|Logs differ"),
     NAME_OF_A_LOG_FILE_IS_NOT_SYNCED(
             "io/gq/raft/wal/GroupLogFiles",
             "files.syncDirectory(directory);\n            segments.write(",

@@ -34,15 +34,17 @@ public final class PromiseTap implements Sockets.Wiretap {
         void voted(GroupId group, long term, PeerId voter, PeerId candidate);
 
         /** @param last entry of the append, or {@link LogPosition#NONE} for a heartbeat */
-        void acknowledged(GroupId group, PeerId follower, LogPosition last);
+        void acknowledged(GroupId group, long term, PeerId follower, LogPosition last);
 
         /** The follower claims to hold the first entry of the leader's log, or a snapshot that covers it. */
         void agreed(GroupId group, PeerId follower, LogPosition first);
     }
 
+    private record Append(long term, LogPosition last) {}
+
     private final Listener listener;
     private final Map<Long, RequestVoteRequestProto> votes = new HashMap<>();
-    private final Map<Long, LogPosition> appends = new HashMap<>();
+    private final Map<Long, Append> appends = new HashMap<>();
 
     /** The first entry of the leader's log, for each snapshot notice. */
     private final Map<Long, TermIndexProto> notices = new HashMap<>();
@@ -51,7 +53,8 @@ public final class PromiseTap implements Sockets.Wiretap {
         @Override
         void onFrame(byte kind, long call, byte[] body) throws IOException {
             if (kind == Frame.APPEND) {
-                appends.put(call, lastEntry(AppendEntriesRequestProto.parseFrom(body)));
+                AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(body);
+                appends.put(call, new Append(request.getLeaderTerm(), lastEntry(request)));
             } else if (kind == Frame.INSTALL_SNAPSHOT) {
                 notices.put(
                         call,
@@ -72,16 +75,17 @@ public final class PromiseTap implements Sockets.Wiretap {
         @Override
         void onFrame(byte kind, long call, byte[] body) throws IOException {
             RequestVoteRequestProto vote = votes.remove(call);
-            LogPosition last = appends.remove(call);
+            Append append = appends.remove(call);
             TermIndexProto first = notices.remove(call);
             if (kind != Frame.ANSWER) {
                 return;
             }
-            if (last != null) {
+            if (append != null) {
                 RaftRpcReplyProto reply =
                         AppendEntriesReplyProto.parseFrom(body).getServerReply();
                 if (reply.getSuccess()) {
-                    listener.acknowledged(group(reply.getRaftGroupId()), peer(reply.getReplyId()), last);
+                    listener.acknowledged(
+                            group(reply.getRaftGroupId()), append.term(), peer(reply.getReplyId()), append.last());
                 }
             } else if (first != null) {
                 reportAgreement(first, InstallSnapshotReplyProto.parseFrom(body));

@@ -5,6 +5,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.replication.Outcome;
 import io.gq.raft.GroupReplica;
 import io.gq.simulation.machine.SyncedMarks;
+import io.gq.simulation.raft.Electorate;
 import io.gq.simulation.world.Draw;
 import io.gq.simulation.world.SimulatedProcess;
 import java.nio.ByteBuffer;
@@ -26,8 +27,8 @@ final class LedgerClients {
     /** One that is larger than 128 KB bypasses the write-ahead log. */
     private static final int LARGE_ONE_IN = 400;
 
-    /** The term that a server leads, and the number of its voters. */
-    private record Office(long term, int voters) {}
+    /** The term that a server leads, and its voters. */
+    private record Office(long term, Electorate voters) {}
 
     private record Target(LedgerGroup group, LedgerServer leader) {}
 
@@ -119,7 +120,9 @@ final class LedgerClients {
         Optional<Office> before = office(group, server);
         return replica.readBarrier(LedgerCluster.TIMEOUT).thenApply(passed -> {
             if (before.isPresent() && before.equals(office(group, server))) {
-                cluster.machines.invariants().leaderRead(group.id, before.get().voters(), began);
+                cluster.machines
+                        .invariants()
+                        .leaderRead(group.id, before.get().term(), before.get().voters(), began);
             }
             return replica.machine().applied().index();
         });
@@ -132,7 +135,8 @@ final class LedgerClients {
         return server.inspect(
                 group,
                 replica -> new Office(
-                        replica.leadership().term(), replica.members().voters().size()));
+                        replica.leadership().term(),
+                        new Electorate(replica.members().voters(), replica.previousVoters())));
     }
 
     private ErrorCode code(Throwable failure) {

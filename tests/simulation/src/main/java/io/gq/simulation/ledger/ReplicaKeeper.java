@@ -49,10 +49,7 @@ final class ReplicaKeeper {
 
     void reconcile() {
         boolean wanted = group.belongsOn(self.node());
-        if (working
-                || (wanted
-                        ? member && host.group(group.id).isPresent() && !group.suspects.contains(self.node())
-                        : gone && !group.leaving.contains(self.node()))) {
+        if (working || (wanted ? isInPlace() : gone && !group.leaving.contains(self.node()))) {
             return;
         }
         working = true;
@@ -77,6 +74,22 @@ final class ReplicaKeeper {
         });
     }
 
+    private boolean isInPlace() {
+        return member
+                && host.group(group.id).isPresent()
+                && !group.suspects.contains(self.node())
+                && !isMissingLearner();
+    }
+
+    /** A learner never campaigns, so it cannot find out that it was removed. Among brokers, the controller's leader notices it. */
+    private boolean isMissingLearner() {
+        return group.learners.contains(self.node())
+                && cluster.leader(group)
+                        .flatMap(leader -> leader.inspect(group, GroupReplica::members))
+                        .filter(members -> !members.learners().contains(self))
+                        .isPresent();
+    }
+
     private void open() {
         recoverIfSuspected();
         Presence presence = host.presence(group.id);
@@ -84,7 +97,7 @@ final class ReplicaKeeper {
             found();
             return;
         }
-        if (presence == Presence.PRESENT && openFiles()) {
+        if (presence == Presence.PRESENT && openFiles() && !isMissingLearner()) {
             return;
         }
         LogPosition dismissal = dismiss();

@@ -54,8 +54,8 @@ public final class Machines {
         }
 
         @Override
-        public void acknowledged(GroupId group, PeerId follower, LogPosition last) {
-            invariants.acknowledged(group, follower, last);
+        public void acknowledged(GroupId group, long term, PeerId follower, LogPosition last) {
+            invariants.acknowledged(group, term, follower, last);
         }
 
         @Override

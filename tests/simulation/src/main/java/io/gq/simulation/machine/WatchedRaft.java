@@ -44,7 +44,7 @@ public record WatchedRaft(Machines machines, Machine machine, SimulatedProcess p
             server.distrusted()
                     .why(group)
                     .filter(why -> why.reason().contains("damaged"))
-                    .ifPresent(why -> machine.disk().damaged(group + ": " + why.reason()));
+                    .ifPresent(why -> machine.disk().damaged("group " + group + ": " + why.reason()));
         }
         return server;
     }
@@ -65,7 +65,7 @@ public record WatchedRaft(Machines machines, Machine machine, SimulatedProcess p
         @Override
         public void damaged(GroupId group, String what) {
             process.checkAlive();
-            machine.disk().damaged(group + ": " + what);
+            machine.disk().damaged("group " + group + ": " + what);
             next.damaged(group, what);
         }
 
@@ -74,7 +74,7 @@ public record WatchedRaft(Machines machines, Machine machine, SimulatedProcess p
             process.checkAlive();
             process.world().trace().reached("raft: a replica failed with " + failure.kind());
             switch (failure.kind()) {
-                case DAMAGED -> machine.disk().damaged(group + ": " + failure.message());
+                case DAMAGED -> machine.disk().damaged("group " + group + ": " + failure.message());
                 case DEFECT, UNSUPPORTED, ABANDONED ->
                     process.world()
                             .fail(new AssertionError(

@@ -6,6 +6,7 @@ import io.gq.core.replication.LogPosition;
 import io.gq.simulation.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -34,11 +34,16 @@ final class GroupHistory {
         final List<LogPosition> agreed = new ArrayList<>();
     }
 
+    private record PeerInTerm(PeerId peer, long term) {}
+
     private final World world;
     private final GroupId group;
     private final Map<Long, PeerId> leaders = new HashMap<>();
     private final Map<PeerId, Promises> promises = new HashMap<>();
-    private final Map<PeerId, Long> lastAnswerNanos = new HashMap<>();
+    private final Map<PeerInTerm, Long> lastAnswerNanos = new HashMap<>();
+    /** The voters of each candidate. Unlike promises, they outlast a dismissal. */
+    private final Map<PeerInTerm, Set<PeerId>> supporters = new HashMap<>();
+
     private final Map<LogPosition, LoggedEntry> entries = new HashMap<>();
     private final List<LoggedEntry> committed = new ArrayList<>();
     private final NavigableMap<Long, LoggedEntry> lastCommittedByTerm = new TreeMap<>();
@@ -68,28 +73,39 @@ final class GroupHistory {
     }
 
     void voted(long term, PeerId voter, PeerId candidate) {
+        supporters
+                .computeIfAbsent(new PeerInTerm(candidate, term), unused -> new HashSet<>())
+                .add(voter);
         PeerId earlier = promisesOf(voter).votes.put(term, candidate);
         if (earlier != null && !earlier.equals(candidate)) {
             violated("Two votes", voter + " voted for " + earlier + " and for " + candidate + " in term " + term);
         }
     }
 
-    void acknowledged(PeerId follower, LogPosition last) {
-        lastAnswerNanos.put(follower, world.nowNanos());
+    void acknowledged(long term, PeerId follower, LogPosition last) {
+        lastAnswerNanos.put(new PeerInTerm(follower, term), world.nowNanos());
         if (!last.equals(LogPosition.NONE)) {
             promisesOf(follower).acknowledged.add(entries.computeIfAbsent(last, LoggedEntry::new));
         }
     }
 
-    void checkConfirmed(int voters, long sinceNanos) {
-        long answers = lastAnswerNanos.values().stream()
-                .filter(nanos -> nanos >= sinceNanos)
-                .count();
-        if (answers < voters / 2) {
+    void checkConfirmed(long term, Electorate voters, long sinceNanos) {
+        PeerId leader = leaders.get(term);
+        if (!voters.hasMajority(peer ->
+                peer.equals(leader) || lastAnswerNanos.getOrDefault(new PeerInTerm(peer, term), -1L) >= sinceNanos)) {
             violated(
                     "Unconfirmed read",
-                    "a leader of " + voters + " voters served a read, although " + answers
-                            + " followers had answered it since the read began");
+                    leader + " served a read in term " + term + ", although no majority of " + voters
+                            + " had answered it since the read began");
+        }
+    }
+
+    /** Founders start with their votes for term 1, and a single voter needs none from the one that is joining it. */
+    void checkSupported(long term, PeerId leader, Electorate voters) {
+        Set<PeerId> votes = supporters.getOrDefault(new PeerInTerm(leader, term), Set.of());
+        boolean needsVotes = term > 1 && !voters.previous().equals(List.of(leader));
+        if (needsVotes && !voters.hasMajority(peer -> peer.equals(leader) || votes.contains(peer))) {
+            violated("Too few votes", leader + " leads term " + term + " with the votes " + votes + " of " + voters);
         }
     }
 
@@ -147,15 +163,16 @@ final class GroupHistory {
         if (due != null
                 && members.getLogEntryIndex() < due.getKey()
                 && !roles(members).equals(roles(due.getValue()))) {
-            violated("Outdated members", peer + " " + verb + " " + members + " in place of " + due.getValue());
+            violated(
+                    "Outdated members",
+                    peer + " " + verb + " " + roles(members) + ", but index " + due.getKey() + " has "
+                            + roles(due.getValue()));
         }
     }
 
-    private static List<Set<RaftPeer>> roles(RaftConfiguration members) {
-        return List.of(
-                Set.copyOf(members.getCurrentPeers()),
-                Set.copyOf(members.getPreviousPeers()),
-                Set.copyOf(members.getCurrentPeers(RaftPeerRole.LISTENER)));
+    private static String roles(RaftConfiguration members) {
+        return "the voters " + Electorate.of(members) + " and the learners "
+                + Electorate.ids(members.getCurrentPeers(RaftPeerRole.LISTENER));
     }
 
     void checkCommitted(PeerId peer, LoggedEntry entry) {

@@ -60,8 +60,8 @@ public final class RaftInvariants {
     }
 
     /** @param last entry of the append, or {@link LogPosition#NONE} for a heartbeat */
-    public void acknowledged(GroupId group, PeerId follower, LogPosition last) {
-        history(group).acknowledged(follower, last);
+    public void acknowledged(GroupId group, long term, PeerId follower, LogPosition last) {
+        history(group).acknowledged(term, follower, last);
     }
 
     /** The follower has declined a snapshot, because it has the log up to this entry. */
@@ -69,9 +69,9 @@ public final class RaftInvariants {
         history(group).promisesOf(follower).agreed.add(first);
     }
 
-    /** A leader of that many voters has just served a read. Only what its followers said since the read began proves that it still leads. */
-    public void leaderRead(GroupId group, int voters, long beganNanos) {
-        history(group).checkConfirmed(voters, beganNanos);
+    /** A leader has just served a read. Only what its followers said since the read began proves that it still leads. */
+    public void leaderRead(GroupId group, long term, Electorate voters, long beganNanos) {
+        history(group).checkConfirmed(term, voters, beganNanos);
     }
 
     private GroupHistory history(GroupId group) {

@@ -5,11 +5,9 @@ import io.gq.core.replication.LogPosition;
 import io.gq.raft.log.GroupLog;
 import io.gq.simulation.world.Locks;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.VotingRights;
@@ -39,6 +37,7 @@ final class ReplicaWatch {
     private long flushIndex = -1;
     private long commitIndex = -1;
     private long ledTerm = NO_TERM;
+    /** As they were when this replica last led or campaigned. */
     private RaftConfiguration members;
 
     /** @param synced whether a flushed entry survives the loss of power */
@@ -106,7 +105,7 @@ final class ReplicaWatch {
             checkReadyForElection();
         }
         ledTerm = term;
-        if (term != NO_TERM) {
+        if (term != NO_TERM || replica.getInfo().isCandidate()) {
             members = replica.getRaftConf();
         }
         return open;
@@ -232,6 +231,7 @@ final class ReplicaWatch {
 
     private void checkElection(long term) {
         LoggedEntry required = history.elected(term, self);
+        history.checkSupported(term, self, Electorate.of(members));
         if (required != null && !holds(required.position)) {
             history.violated("Lost entry", self + " leads term " + term + " without the committed " + required);
         }
@@ -264,23 +264,12 @@ final class ReplicaWatch {
     /** The members may have changed in this event, before the commit or after it. */
     private void checkMajority(LoggedEntry entry) {
         Predicate<PeerId> durable = peer -> isDurable(entry, peer);
-        if (!isMajority(members, durable) && !isMajority(replica.getRaftConf(), durable)) {
+        if (!Electorate.of(members).hasMajority(durable)
+                && !Electorate.of(replica.getRaftConf()).hasMajority(durable)) {
             history.violated(
                     "No majority",
                     self + " committed " + entry + ", which is durable only on "
-                            + entry.flushedBy.stream().filter(durable).toList() + " of " + members);
+                            + entry.flushedBy.stream().filter(durable).toList() + " of " + Electorate.of(members));
         }
-    }
-
-    private static boolean isMajority(RaftConfiguration members, Predicate<PeerId> durable) {
-        return isMajority(members.getCurrentPeers(), durable)
-                && (members.getPreviousPeers().isEmpty() || isMajority(members.getPreviousPeers(), durable));
-    }
-
-    private static boolean isMajority(Collection<RaftPeer> voters, Predicate<PeerId> durable) {
-        long count = voters.stream()
-                .filter(voter -> durable.test(PeerId.parse(voter.getId().toString())))
-                .count();
-        return 2 * count > voters.size();
     }
 }

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What happened in a run: a digest of its history, the rare states that it reached, and optionally a line for each event. */
@@ -17,6 +18,7 @@ public final class Trace {
 
     private static final int RECENT_LINES = 5_000;
     private static final int REPETITION_DISTANCE_MAX = 8;
+    private static final Pattern LAST_INDEX = Pattern.compile("(i:\\d+\\)|index \\d+)$");
 
     /** Its text is built only if it is shown. */
     private record Line(long nanos, String source, Supplier<String> event) {
@@ -61,7 +63,7 @@ public final class Trace {
         recent.add(line);
     }
 
-    /** A line that repeats a recent one is only counted, so that retries do not hide their cause. */
+    /** A line that repeats a recent one, except for a client's index, is only counted, so that retries and load do not hide the cause. */
     public List<String> recentLines(Predicate<String> relevant) {
         List<String> lines = new ArrayList<>();
         Deque<String> shown = new ArrayDeque<>();
@@ -71,7 +73,9 @@ public final class Trace {
             if (!relevant.test(text)) {
                 continue;
             }
-            String content = line.source() + line.event().get();
+            String content = line.source().equals("client")
+                    ? LAST_INDEX.matcher(line.event().get()).replaceFirst("")
+                    : line.source() + line.event().get();
             if (shown.contains(content)) {
                 repeated++;
                 continue;
