@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.VotingRights;
@@ -28,6 +29,7 @@ final class ReplicaWatch {
     private final RaftServer.Division replica;
     private final GroupLog log;
     private final PeerId self;
+    private final GroupHistory.Promises promises;
 
     /** The log as it was last seen, from {@link #startIndex} on. */
     private final List<LoggedEntry> entries = new ArrayList<>();
@@ -37,6 +39,8 @@ final class ReplicaWatch {
     private long flushIndex = -1;
     private long commitIndex = -1;
     private long ledTerm = NO_TERM;
+    /** Whether the log or the commit index has changed since {@link #checkReadyForElection}. */
+    private boolean changed;
     /** As they were when this replica last led or campaigned. */
     private RaftConfiguration members;
 
@@ -54,12 +58,13 @@ final class ReplicaWatch {
         this.log = (GroupLog) replica.getRaftLog();
         this.self = PeerId.parse(replica.getId().toString());
         this.members = replica.getRaftConf();
-        readLog();
         if (VotingRights.isSuspended(replica)) {
             history.release(self);
         }
-        checkVote(history.promisesOf(self).votes.lastEntry());
-        LogPosition flushed = history.promisesOf(self).flushed;
+        this.promises = history.promisesOf(self);
+        readLog();
+        checkVote(promises.votes.lastEntry());
+        LogPosition flushed = promises.flushed;
         if (synced && !holds(flushed)) {
             history.violated("Lost entry", self + " had flushed " + flushed + ", and has restarted without it");
         }
@@ -93,19 +98,22 @@ final class ReplicaWatch {
         readFlushIndex();
         checkAcknowledged();
         checkAgreed();
-        long term = replica.getInfo().isLeader() ? replica.getInfo().getCurrentTerm() : NO_TERM;
+        RaftPeerRole role = replica.getInfo().getCurrentRole();
+        long term = role == RaftPeerRole.LEADER ? replica.getInfo().getCurrentTerm() : NO_TERM;
         if (term != NO_TERM && term != ledTerm) {
             checkElection(term);
         }
         if (log.getLastCommittedIndex() > commitIndex) {
             commitIndex = log.getLastCommittedIndex();
+            changed = true;
             checkCommit(term == NO_TERM ? ledTerm : term);
         }
-        if (open && !locks.isHeld(replica)) {
+        if (changed && open && !locks.isHeld(replica)) {
+            changed = false;
             checkReadyForElection();
         }
         ledTerm = term;
-        if (term != NO_TERM || replica.getInfo().isCandidate()) {
+        if (term != NO_TERM || role == RaftPeerRole.CANDIDATE) {
             members = replica.getRaftConf();
         }
         return open;
@@ -131,6 +139,7 @@ final class ReplicaWatch {
             return;
         }
         lastSeen = last;
+        changed = true;
         if (last == null) {
             cutAt(Math.max(startIndex, log.getSnapshotIndex() + 1));
             return;
@@ -187,11 +196,11 @@ final class ReplicaWatch {
     private void flushed(long index) {
         flushIndex = index;
         LoggedEntry last = at(index);
-        history.promisesOf(self).flushed = last == null ? LogPosition.NONE : last.position;
+        promises.flushed = last == null ? LogPosition.NONE : last.position;
     }
 
     private void checkAcknowledged() {
-        List<LoggedEntry> acknowledged = history.promisesOf(self).acknowledged;
+        List<LoggedEntry> acknowledged = promises.acknowledged;
         for (LoggedEntry entry : acknowledged) {
             if (!isDurable(entry, self)) {
                 history.violated("Early acknowledgement", self + " acknowledged " + entry + " before it was durable");
@@ -201,7 +210,7 @@ final class ReplicaWatch {
     }
 
     private void checkAgreed() {
-        List<LogPosition> agreed = history.promisesOf(self).agreed;
+        List<LogPosition> agreed = promises.agreed;
         for (LogPosition position : agreed) {
             history.reached("a follower declined a snapshot");
             if (position.index() > log.getSnapshotIndex() && !(holds(position) && position.index() <= flushIndex)) {
