@@ -29,7 +29,7 @@ final class GroupOwner implements MachineOwner {
 
     /** By its own configuration it would be a member again after each start. */
     private static final Distrust DISMISSED =
-            new Distrust(true, "the leader reports that this replica was removed from the group");
+            new Distrust(true, "a member reports that this replica was removed from the group");
 
     private static final long GROUPS_WITH_FULL_LOGS = 200;
     private static final long GROUPS_WITH_SHORTEST_LOGS = 1600;

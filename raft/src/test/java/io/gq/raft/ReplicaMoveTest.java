@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The membership changes of moves, with restarts between their steps. See docs/internals/design/moves.md. */
@@ -121,6 +122,26 @@ final class ReplicaMoveTest {
             replica.host.open(replica.group, List.of());
 
             assertThat(votes(replica)).isTrue();
+        }
+    }
+
+    /** A replica that missed its removal does not ask a leader that joined later. */
+    @ParameterizedTest
+    @CsvSource({"1, 0, true", "1, -1, false", "2, 0, false"})
+    void shouldDismissAsAFollowerOnlyWhatItsLeaderCannotHaveAdmitted(long lastTerm, long commitIndex, boolean dismissed)
+            throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            LogEntryProto removal =
+                    FakeLeader.configuration(0, List.of(replica.host.self, LoneReplica.SECOND)).toBuilder()
+                            .setTerm(2)
+                            .build();
+            replica.append(replica.leader(LoneReplica.SECOND, 2).append(null, List.of(removal), commitIndex));
+            await().atMost(LONG)
+                    .until(() -> replica.host.group(replica.group).status().appliedIndex() == commitIndex);
+
+            var request = replica.leader(LoneReplica.THIRD, 2).requestVote(TermIndex.valueOf(lastTerm, 0), true);
+
+            assertThat(replica.gated().requestVote(request).getShouldShutdown()).isEqualTo(dismissed);
         }
     }
 

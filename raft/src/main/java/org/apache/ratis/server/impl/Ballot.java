@@ -17,7 +17,7 @@ final class Ballot {
         WON,
         LOST,
         UNDECIDED,
-        /** A leader has responded that this replica is no longer a member. */
+        /** A member has responded that this replica is no longer a member. */
         DISMISSED
     }
 

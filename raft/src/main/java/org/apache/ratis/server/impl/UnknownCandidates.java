@@ -57,10 +57,6 @@ public final class UnknownCandidates {
         if (!request.getPreVote()) {
             return request.getCandidateTerm() > server.getState().getCurrentTerm();
         }
-        return server.getState().getLeaderId() == null
-                || server.getRole()
-                        .getFollowerState()
-                        .filter(FollowerState::isCurrentLeaderValid)
-                        .isEmpty();
+        return !VotingRights.hasLiveLeader(server);
     }
 }

@@ -95,25 +95,39 @@ public final class VotingRights {
     }
 
     /**
-     * Whether this replica is a leader that knows the candidate to be no member. Ratis tells a candidate so only if its log is shorter. One
-     * whose admission was lost with an earlier leader has a longer log, and would campaign forever without asking to be admitted again.
+     * Whether this replica knows the candidate to be no member. In Ratis only the leader says so, and only to a shorter log. But a replica whose
+     * admission was lost has a longer log, and one that missed its removal may not know the leader. Both would campaign forever.
      */
     public static boolean isOutsider(RaftServer.Division division, RequestVoteRequestProto request) {
         RaftServerImpl server = (RaftServerImpl) division;
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         synchronized (server) {
             RaftConfigurationImpl members = server.getRaftConf();
-            return server.getInfo().isLeaderReady()
-                    && request.getCandidateLastEntry().getTerm()
-                            < server.getState().getCurrentTerm()
-                    && members.isStable()
-                    && server.getState().isConfCommitted()
-                    && !members.containsInConf(candidate)
-                    && server.getRole()
-                            .getLeaderState()
-                            .filter(leader -> !leader.isBootStrappingPeer(candidate))
-                            .isPresent();
+            if (members.containsInConf(candidate)
+                    || !members.isStable()
+                    || !server.getState().isConfCommitted()) {
+                return false;
+            }
+            long lastTerm = request.getCandidateLastEntry().getTerm();
+            LeaderStateImpl leader = server.getRole().getLeaderState().orElse(null);
+            if (leader != null) {
+                return leader.isReady()
+                        && lastTerm < server.getState().getCurrentTerm()
+                        && !leader.isBootStrappingPeer(candidate);
+            }
+            // An admission that this follower has not seen would have given the candidate an entry of that term.
+            return hasLiveLeader(server)
+                    && lastTerm
+                            < server.getStateMachine().getLastAppliedTermIndex().getTerm();
         }
+    }
+
+    static boolean hasLiveLeader(RaftServerImpl server) {
+        return server.getState().getLeaderId() != null
+                && server.getRole()
+                        .getFollowerState()
+                        .filter(FollowerState::isCurrentLeaderValid)
+                        .isPresent();
     }
 
     /**
