@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>every request let in before has been dealt with, so that a truncation among them has reached the file;
  *   <li>the log is flushed up to the last entry of the request. Ratis gives entries that it holds in memory already no future of their
  *       own, so a request that was sent twice is otherwise acknowledged before its first copy is on disk, or although that failed;
- *   <li>the term is still the request's. A thread that was preempted between Ratis' check of the term and its append may have appended
- *       after this replica gave its vote to another.
+ *   <li>the term is still the request's. A later leader may have replaced the entries before they were flushed.
  * </ul>
  *
  * <p>When a write of the log or its payload fails, the gate is closed before Ratis hears of it. Heartbeats carry nothing and pass by.

@@ -112,12 +112,16 @@ final class GatedServer implements InvocationHandler {
         if (request.getEntriesCount() == 0) {
             return PooledDivision.inPlace(division, () -> server.appendEntriesAsync(request));
         }
-        CompletableFuture<AppendEntriesReplyProto> reply =
-                RepeatedAppends.append(division, request, server::appendEntriesAsync);
-        if (request.getInitializing()) {
-            VotingRights.startIfMember(division);
+        // Ratis releases the monitor between its checks and the append.
+        // A later leader could then commit the entries that this request replaces.
+        synchronized (division) {
+            CompletableFuture<AppendEntriesReplyProto> reply =
+                    RepeatedAppends.append(division, request, server::appendEntriesAsync);
+            if (request.getInitializing()) {
+                VotingRights.startIfMember(division);
+            }
+            return reply;
         }
-        return reply;
     }
 
     /**

@@ -507,10 +507,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         }
     }
 
-    /**
-     * A leader's log only grows. But an append of a former leader may have been let in before this replica was elected, and get to the log
-     * only now: it would take away what this one has appended since, and answered for.
-     */
+    /** A leader's log only grows. A truncation would remove entries that it may have acknowledged, so it stops the group instead. */
     private void beforeTruncate(long index) {
         if (division().getInfo().isLeader()) {
             broken = true;

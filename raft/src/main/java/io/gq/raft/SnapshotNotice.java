@@ -12,8 +12,10 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,8 +63,10 @@ final class SnapshotNotice {
             dropDivergentTail();
             SnapshotCopy copy = group.machine().copy();
             copy.tell();
-            InstallSnapshotReplyProto reply =
-                    askRatis(copy.members().filter(members -> copy.waitsToBeLoaded() || holdLeader(members)));
+            RaftConfiguration known = group.division().getRaftConf();
+            InstallSnapshotReplyProto reply = askRatis(copy.members()
+                    .filter(members -> copy.waitsToBeLoaded()
+                            || (holdLeader(members) && !known.equals(LogProtoUtils.toRaftConfiguration(members)))));
             if (reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
                 copy.loading();
             }
@@ -90,10 +94,7 @@ final class SnapshotNotice {
         machine.members().givenOfSnapshot(ofSnapshot.get());
         try {
             CompletableFuture<?> unused = group.gate().between(() -> {
-                reply.complete(
-                        machine.copy().waitsToBeLoaded()
-                                ? load(asking.build())
-                                : server.installSnapshot(asking.build()));
+                reply.complete(askWithMembers(asking.build()));
                 return reply;
             });
         } finally {
@@ -102,9 +103,17 @@ final class SnapshotNotice {
         return reply.join();
     }
 
-    /** Ratis releases the monitor before it takes the members. The replica could then campaign with the snapshot's log and its former members. */
-    private InstallSnapshotReplyProto load(InstallSnapshotRequestProto notice) throws IOException {
+    /**
+     * Ratis releases the monitor before it takes the members, so the replica could campaign with the snapshot's log and its former members.
+     * What Ratis waits for meanwhile is complete, because pooled roles stop immediately.
+     */
+    private InstallSnapshotReplyProto askWithMembers(InstallSnapshotRequestProto notice) throws IOException {
         synchronized (group.division()) {
+            long snapshotIndex = notice.getLastRaftConfigurationLogEntryProto().getIndex();
+            if (group.division().getRaftLog().getNextIndex() > snapshotIndex + 1) {
+                // It was elected during the copy, and would lose its later configurations.
+                throw new IOException("the log has grown beyond the snapshot at index " + snapshotIndex);
+            }
             return server.installSnapshot(notice);
         }
     }

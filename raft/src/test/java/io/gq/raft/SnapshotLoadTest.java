@@ -3,21 +3,24 @@ package io.gq.raft;
 import static io.gq.raft.LoneReplica.SECOND;
 import static io.gq.raft.LoneReplica.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.core.replication.LogPosition;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ratis empties the log when it accepts a snapshot, and the group's updater loads that snapshot later. */
+/** Elections while a snapshot is installed, but not loaded yet. */
 final class SnapshotLoadTest {
 
     @Test
-    void shouldDenyItsVoteToAShorterLogInBetween(@TempDir Path directory) throws Exception {
+    void shouldDenyItsVoteToAShorterLogAfterItsOwnWasEmptied(@TempDir Path directory) throws Exception {
         try (LoneReplica replica = new LoneReplica(directory)) {
             FakeLeader leader = replica.leader(SECOND, 1);
             replica.append(leader.append(null, 0, "a", "acknowledged"));
@@ -43,6 +46,30 @@ final class SnapshotLoadTest {
             } finally {
                 voted.complete(null);
             }
+        }
+    }
+
+    @Test
+    void shouldKeepTheMembersThatFollowTheSnapshotWhenANoticeIsLate(@TempDir Path directory) throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            replica.cluster.postponedFrom = Duration.ofSeconds(3); // the group is not renewed
+            FakeLeader leader = replica.leader(SECOND, 1);
+            replica.append(leader.append(null, List.of(FakeLeader.configuration(0, List.of(replica.host.self))), -1));
+            CompletableFuture<Void> noticed = new CompletableFuture<>();
+            replica.host.fetcher = (group, from, held) -> {
+                noticed.join();
+                return SnapshotFindingsTest.snapshot(0);
+            };
+            var notice = leader.notice(TermIndex.valueOf(1, 1));
+            replica.gated().installSnapshot(notice);
+            noticed.complete(null);
+            await().until(replica.find(replica.group).orElseThrow().machine().copy()::waitsToBeLoaded);
+            RatisGroup elected = replica.cluster.lead(replica.group, 1).group(replica.group);
+
+            Throwable rejection = catchThrowable(() -> replica.gated().installSnapshot(notice));
+
+            assertThat(elected.members().voters()).containsExactly(replica.host.self);
+            assertThat(rejection).hasMessageContaining("beyond the snapshot");
         }
     }
 }
