@@ -274,7 +274,7 @@ public final class RatisGroup implements GroupReplica {
         try {
             hosted.checkStands();
             return firstTermAllowed && Candidacy.leadFirstTerm(hosted.division());
-        } catch (IOException | BrokerException e) {
+        } catch (IOException | BrokerException | IllegalStateException e) { // the group is closing
             return false;
         }
     }
@@ -337,7 +337,7 @@ public final class RatisGroup implements GroupReplica {
     public boolean isBehindDismissal() {
         try {
             return VotingRights.isSuspended(hosted.division());
-        } catch (IOException e) {
+        } catch (IOException | IllegalStateException e) { // the group is closing
             throw Replies.exception(e);
         }
     }

@@ -128,7 +128,7 @@ final class ReplicaView {
                     ? Optional.of(
                             new VoterPosition(leader(info), info.getCurrentTerm(), lastPosition(division), voters))
                     : Optional.empty();
-        } catch (IOException | BrokerException e) {
+        } catch (IOException | BrokerException | IllegalStateException e) { // the group is closing
             return Optional.empty();
         }
     }

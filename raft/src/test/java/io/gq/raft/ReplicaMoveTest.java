@@ -146,6 +146,20 @@ final class ReplicaMoveTest {
     }
 
     @Test
+    void shouldNotFailItsCallersWhileItsLogCloses() throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            replica.host.raft.delete(replica.group, replica.host);
+            RatisGroup joined = replica.host.raft.openEmpty(replica.group, new LogPosition(1, 0), replica.host);
+            copy(replica, null, FakeLeader.configuration(0, replica.founders()));
+
+            replica.log().close();
+
+            assertThat(joined.standing()).isEmpty();
+            assertThatThrownBy(joined::isBehindDismissal).isInstanceOf(BrokerException.class);
+        }
+    }
+
+    @Test
     void shouldVoteOnceItHasCopiedItsDismissalEvenIfItMissedItsPromotion() throws Exception {
         try (LoneReplica replica = new LoneReplica(directory)) {
             replica.host.raft.delete(replica.group, replica.host);
