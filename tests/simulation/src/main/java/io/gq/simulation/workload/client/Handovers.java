@@ -47,13 +47,16 @@ final class Handovers {
         List<Integer> others = router.replicas(partition).stream()
                 .filter(node -> node != leader)
                 .toList();
-        if (others.isEmpty()) {
-            return;
+        if (!others.isEmpty()) {
+            transfer(partition, leader, Draw.oneOf(router.stage().random(), others));
         }
+    }
+
+    void transfer(TopicPartition partition, int leader, int successor) {
         TransferLeaderRequest request = TransferLeaderRequest.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
-                .setToNode(Draw.oneOf(router.stage().random(), others))
+                .setToNode(successor)
                 .build();
         router.stage().note("hand over " + partition + " from broker " + leader + " to " + request.getToNode());
         router.call(leader, AdminGrpc.getTransferLeaderMethod(), request);

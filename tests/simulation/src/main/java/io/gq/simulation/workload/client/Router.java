@@ -166,6 +166,15 @@ public final class Router {
         }
     }
 
+    /** Makes one attempt to transfer the leadership, and only traces its failure. */
+    public void handOver(TopicPartition partition, int leader, int successor) {
+        try {
+            handovers.transfer(partition, leader, successor);
+        } catch (CallFailure e) {
+            stage.note("hand over " + partition + " -> " + e.getMessage());
+        }
+    }
+
     public int anyBroker() {
         return Draw.oneOf(stage.random(), stage.brokers());
     }

@@ -97,8 +97,11 @@ final class PipeliningProducer {
                 ProduceRequests.of(topic, partition.partition(), batch), history.append(process, partition, value));
     }
 
-    /** Sends what is not acknowledged, and throws the first failure. */
-    private List<Pending> attempt(int node, List<Pending> all) {
+    /** Sends what is not acknowledged, and throws the first failure. Sometimes a follower rejects the first batch, and leads for the others. */
+    private List<Pending> attempt(int leader, List<Pending> all) {
+        int node = stage.running() && Draw.oneIn(stage.random(), 30)
+                ? Draw.oneOf(stage.random(), calls.router().replicas(partition))
+                : leader;
         List<Pending> batches = all.stream().filter(batch -> batch.offset < 0).toList();
         BrokerConnection connection = calls.connection(node);
         int version = calls.version(3, 13);
@@ -106,6 +109,10 @@ final class PipeliningProducer {
         for (Pending batch : batches) {
             batch.sendsNotRejected++;
             sent.add(connection.send(batch.request, version));
+            if (node != leader && sent.size() == 1) {
+                calls.router().handOver(partition, leader, node);
+                stage.pause(Draw.millis(stage.random(), 0, 50));
+            }
         }
         List<CallFailure> failures = new ArrayList<>();
         for (int i = 0; i < batches.size(); i++) {
