@@ -175,6 +175,11 @@ final class GroupHistory {
                 + Electorate.ids(members.getCurrentPeers(RaftPeerRole.LISTENER));
     }
 
+    boolean isCommitted(LoggedEntry entry) {
+        long index = entry.position.index();
+        return index <= commitIndex() && committed.get((int) index).equals(entry);
+    }
+
     void checkCommitted(PeerId peer, LoggedEntry entry) {
         LoggedEntry first = committed.get(Math.toIntExact(entry.position.index()));
         if (!first.equals(entry)) {

@@ -202,7 +202,8 @@ final class ReplicaWatch {
     private void checkAcknowledged() {
         List<LoggedEntry> acknowledged = promises.acknowledged;
         for (LoggedEntry entry : acknowledged) {
-            if (!isDurable(entry, self)) {
+            boolean inSnapshot = entry.position.index() <= log.getSnapshotIndex() && history.isCommitted(entry);
+            if (!inSnapshot && !isDurable(entry, self)) {
                 history.violated("Early acknowledgement", self + " acknowledged " + entry + " before it was durable");
             }
         }
