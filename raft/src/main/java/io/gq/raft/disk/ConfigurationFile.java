@@ -1,6 +1,5 @@
 package io.gq.raft.disk;
 
-import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
@@ -15,7 +14,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -155,9 +153,10 @@ public final class ConfigurationFile {
      * Writes the file if {@link #mend} has left none, or a power failure has left an outdated one. Entries up to the checkpoint are not applied
      * again, so a purge would lose their members.
      *
-     * @param logged the entries that hold a configuration, in order, of a log that continues the checkpoint
+     * @param logged the entries that hold a configuration, in order; none unless the log continues the checkpoint
      */
     public void restoreFromLog(List<LogEntryProto> logged, LogPosition checkpoint) throws IOException {
+        restoreSum(logged, checkpoint);
         Optional<LogEntryProto> applied = logged.stream()
                 .filter(entry -> entry.getIndex() <= checkpoint.index())
                 .reduce((older, newer) -> newer);
@@ -166,11 +165,32 @@ public final class ConfigurationFile {
         }
     }
 
-    /** Whether the file is intact and has these members, at any index. */
-    boolean names(RaftConfigurationProto members) throws IOException {
-        return parse(file)
-                .filter(stored -> stored.getConfigurationEntry().equals(members))
-                .isPresent();
+    /** Without a checksum, later corruption would go unnoticed. The log has checksums of its own, so its copy is preferred. */
+    private void restoreSum(List<LogEntryProto> logged, LogPosition checkpoint) throws IOException {
+        LogEntryProto stored = parse(file).orElse(null);
+        if (stored == null || hasSum(stored)) {
+            return;
+        }
+        Optional<LogEntryProto> original = logged.stream()
+                .filter(entry -> entry.getIndex() == stored.getIndex() && entry.getTerm() == stored.getTerm())
+                .findFirst();
+        if (original.isPresent() || stored.getIndex() <= checkpoint.index()) {
+            written(original.orElse(stored));
+        }
+    }
+
+    private boolean hasSum(LogEntryProto stored) throws IOException {
+        return sum().filter(known -> known.index() == stored.getIndex()).isPresent();
+    }
+
+    /** Whether the entry only repeats members that are stored, with their second name and their checksum. */
+    boolean isRepeatedBy(LogEntryProto entry) throws IOException {
+        LogEntryProto stored = parse(file).orElse(null);
+        return stored != null
+                && stored.getIndex() <= entry.getIndex()
+                && stored.getConfigurationEntry().equals(entry.getConfigurationEntry())
+                && hasSum(stored)
+                && holds(whole, stored);
     }
 
     private boolean covers(LogEntryProto entry) throws IOException {
@@ -220,7 +240,7 @@ public final class ConfigurationFile {
         Optional<LogEntryProto> own = parseOfSnapshot().filter(entry -> entry.getIndex() <= checkpoint.index());
         if (own.isPresent()) {
             Optional<LogEntryProto> written = parse(file);
-            written(newer(written.isPresent() ? written : parse(whole), own).orElseThrow());
+            written(newer(own, written.isPresent() ? written : parse(whole)).orElseThrow());
             files.syncDirectory(Directories.parent(file));
         }
         files.delete(ofSnapshot);
@@ -233,17 +253,12 @@ public final class ConfigurationFile {
         }
     }
 
-    /** Not synced, and no failure if it cannot be written: one of another configuration says nothing of this one. */
+    /** No failure if it cannot be written: one of another configuration says nothing of this one. */
     private void sum(LogEntryProto entry) {
         String said = entry.getIndex() + " " + crc(entry);
-        Path temporary = sum.resolveSibling(SUM + ".tmp");
         try {
-            try (StorageFile written = files.open(temporary)) {
-                written.truncate(0);
-                written.write(
-                        StandardCharsets.UTF_8.encode(said + " " + crc(said.getBytes(StandardCharsets.UTF_8))), 0);
-            }
-            files.rename(temporary, sum);
+            WholeFiles.rewrite(
+                    files, sum, StandardCharsets.UTF_8.encode(said + " " + crc(said.getBytes(StandardCharsets.UTF_8))));
         } catch (IOException e) {
             LOG.debug("checksum of the configuration was not written file={}", sum, e);
             forgetSum();

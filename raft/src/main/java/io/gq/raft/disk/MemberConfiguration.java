@@ -89,9 +89,9 @@ public final class MemberConfiguration {
         kept = null;
         ConfigurationFile file = new ConfigurationFile(files, directory.get());
         try {
-            boolean changed = !file.names(configuration.getConfigurationEntry());
-            file.written(configuration);
-            if (changed) { // a checkpoint can outlast the entry, if the log is not synced or is damaged
+            if (!file.isRepeatedBy(configuration)) {
+                file.written(configuration);
+                // A checkpoint can outlast the entry, if the log is not synced or is damaged.
                 files.syncDirectory(directory.get());
             }
             deferred = null;

@@ -85,13 +85,13 @@ public final class RecoveredLog {
         tail = LogTail.EMPTY;
         TermIndex last = entries.last();
         if (last != null && last.getIndex() >= checkpoint.index() && !endsInReplacedEntry(last, checkpoint)) {
-            configuration.restoreFromLog(configurations, checkpoint);
             RaftLogFiles.deleteFrom(files, directory, last.getIndex() + 1);
         } else {
             entries.clear();
             configurations.clear();
             RaftLogFiles.deleteFrom(files, directory, 0);
         }
+        configuration.restoreFromLog(configurations, checkpoint);
     }
 
     /** A snapshot was installed over a former leader's entries, and the replica was closed before it had purged them. */

@@ -8,6 +8,7 @@ import io.gq.core.io.NioStorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.log.RecoveredLog;
+import io.gq.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,28 @@ final class ConfigurationIndexTest {
                 .continueFrom(new LogPosition(1, 2));
 
         assertThat(new ConfigurationFile(DISK, directory).read()).contains(configuration(2));
+    }
+
+    @Test
+    void shouldTakeTheMembersFromTheLogIfTheirChecksumIsLost() throws Exception {
+        Files.delete(directory.resolve(ConfigurationFile.SUM));
+        FileDamage.flipLastByte(directory.resolve(ConfigurationFile.NAME));
+
+        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, true, DISK)
+                .continueFrom(new LogPosition(1, 1));
+
+        assertThat(new ConfigurationFile(DISK, directory).read()).contains(configuration(1));
+    }
+
+    @Test
+    void shouldWriteALostChecksumAgainAfterTheEntryIsPurged() throws Exception {
+        Files.delete(directory.resolve(ConfigurationFile.SUM));
+        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, true, DISK)
+                .continueFrom(new LogPosition(1, 9));
+
+        FileDamage.flipLastByte(directory.resolve(ConfigurationFile.NAME));
+
+        assertThat(new ConfigurationFile(DISK, directory).read()).isEmpty();
     }
 
     @Test

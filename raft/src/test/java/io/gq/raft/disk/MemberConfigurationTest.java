@@ -1,5 +1,6 @@
 package io.gq.raft.disk;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.GroupId;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class MemberConfigurationTest {
 
     @Test
-    void shouldKeepChangedMembersThroughAPowerFailure() {
+    void shouldKeepChangedMembersAndTheirChecksumThroughAPowerFailure() {
         Seeds.check(50, seeds -> {
             FaultyFiles disk = new FaultyFiles(seeds.seed());
             MemberConfiguration members =
@@ -29,6 +30,9 @@ final class MemberConfigurationTest {
             disk.crash();
 
             assertThat(members.read()).contains(changed);
+            Path file = Path.of("/", ConfigurationFile.NAME);
+            disk.flipBit(file, new String(disk.bytes(file), ISO_8859_1).indexOf("0000"), 0);
+            assertThat(members.read()).as("a corrupt peer id").isEmpty();
         });
     }
 }
