@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -119,7 +120,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
                 environment.background(),
                 payloads);
         this.members = new MemberConfiguration(environment.files(), group, this::currentDirectory, this::cannotKeep);
-        this.copy = new SnapshotCopy(group, machine, lock, environment, owner, members::beforeInstall);
+        this.copy = new SnapshotCopy(group, machine, lock, environment, owner, this::beforeInstall);
         this.applied = machine.checkpointed();
         this.checkpointed = new AtomicReference<>(applied);
         this.waiters = new AppliedWaiters(applied.index());
@@ -440,6 +441,12 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
                         PeerId.parse(leader.toString()),
                         firstAvailable.getIndex(),
                         division().getRaftLog().getNextIndex() - 1);
+    }
+
+    /** A new group's directory is not durable until its files are synced, and the write-ahead log cannot restore a snapshot's members. */
+    private void beforeInstall(LogEntryProto configuration) throws IOException {
+        Objects.requireNonNull(logFiles).sync();
+        members.beforeInstall(configuration);
     }
 
     // Leading

@@ -16,7 +16,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Elections while a snapshot is installed, but not loaded yet. */
+/** What must hold while a snapshot is installed, but not loaded yet. */
 final class SnapshotLoadTest {
 
     @Test
@@ -46,6 +46,23 @@ final class SnapshotLoadTest {
             } finally {
                 voted.complete(null);
             }
+        }
+    }
+
+    /** Until a new group is registered, a power failure can remove the directory that holds the snapshot's members. */
+    @Test
+    void shouldRegisterANewGroupBeforeItInstallsASnapshot(@TempDir Path directory) throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            TestCluster.Host host = replica.host;
+            RatisGroup founded = host.raft.found(TestCluster.newGroup(), replica.founders(), host);
+            host.fetcher = (group, from, held) -> SnapshotFindingsTest.snapshot(9, "a");
+
+            replica.gated()
+                    .installSnapshot(
+                            new FakeLeader(founded.id(), SECOND, host.self, 2).notice(TermIndex.valueOf(1, 10)));
+            await().until(() -> founded.machine().checkpointed().index() == 9);
+
+            assertThat(host.home.resolve("raft/registry/" + founded.id())).exists();
         }
     }
 
