@@ -114,6 +114,9 @@ final class NewGroups implements GroupCreations {
             }
             GroupId group = GroupId.parse(name);
             if (distrust != null) {
+                // An empty directory would pass for an unused one if the registry entry were lost too.
+                disk.open(directory.resolve("distrusted")).close();
+                disk.syncDirectory(directory);
                 registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.DISTRUSTED, List.of(), distrust));
             } else if (!awaitsRestore.test(group)
                     && !Directories.holdsFiles(disk, directory)

@@ -121,6 +121,24 @@ final class WalRecoveryTest {
     }
 
     @Test
+    void shouldNotFoundAGroupAgainThatLostItsLoggedCreationAndThenItsDistrust() throws Exception {
+        RatisGroup founded = replica.host.raft.found(TestCluster.newGroup(), replica.founders(), replica.host);
+        replica.cluster.get(founded.firstVote());
+        appendVoteAndLosePower();
+        replica.host.delete(founded.id());
+        Directories.delete(DISK, raft.resolve("wal"));
+        replica.host.start();
+        replica.host.stop();
+        Files.delete(raft.resolve("registry/" + founded.id()));
+
+        replica.host.start();
+
+        assertThatThrownBy(() -> replica.host.raft.found(founded.id(), replica.founders(), replica.host))
+                .hasMessageContaining("is missing");
+        assertThat(replica.host.raft.presence(founded.id())).isEqualTo(Presence.DISTRUSTED);
+    }
+
+    @Test
     void shouldFailToStartWithAnIoErrorIfItCannotDistrustItsReplicas() throws Exception {
         appendVoteAndLosePower();
         Directories.delete(DISK, raft.resolve("wal"));
