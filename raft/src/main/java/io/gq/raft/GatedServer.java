@@ -118,7 +118,7 @@ final class GatedServer implements InvocationHandler {
             CompletableFuture<AppendEntriesReplyProto> reply =
                     RepeatedAppends.append(division, request, server::appendEntriesAsync);
             if (request.getInitializing()) {
-                VotingRights.startIfMember(division);
+                VotingRights.startIfAdmitted(division);
             }
             return reply;
         }

@@ -24,13 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.JvmPause;
 import org.apache.ratis.server.impl.LateWin;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -247,18 +243,11 @@ final class ForcedElectionTest {
 
     private static boolean votesForEmptyLog(TestCluster cluster, int voter, GroupId group, long term)
             throws IOException {
-        RaftServer.Division division =
-                cluster.host(voter).raft.hosted(group).orElseThrow().division();
-        return division.getRaftServer()
-                .requestVote(RequestVoteRequestProto.newBuilder()
-                        .setServerRequest(RaftRpcRequestProto.newBuilder()
-                                .setRequestorId(ByteString.copyFromUtf8(
-                                        cluster.host(3).self.toString()))
-                                .setReplyId(division.getId().toByteString())
-                                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
-                                        division.getMemberId().getGroupId())))
-                        .setCandidateTerm(term)
-                        .build())
+        FakeLeader candidate = new FakeLeader(group, cluster.host(3).self, cluster.host(voter).self, term);
+        return cluster.host(voter)
+                .raft
+                .server()
+                .requestVote(candidate.requestVote(TermIndex.INITIAL_VALUE, false))
                 .getServerReply()
                 .getSuccess();
     }

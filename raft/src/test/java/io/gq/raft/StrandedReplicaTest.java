@@ -3,6 +3,7 @@ package io.gq.raft;
 import static io.gq.raft.LoneReplica.SECOND;
 import static io.gq.raft.LoneReplica.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.core.PeerId;
@@ -15,6 +16,7 @@ import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +69,21 @@ final class StrandedReplicaTest {
                 .until(() -> joining.leadership().leader().isEmpty());
     }
 
+    /** Below feature level 3, a dismissal has no index. The replica cannot tell its admission from a configuration that precedes its loss. */
+    @Test
+    void shouldNotVoteAfterCopyingPastAConfigurationFromBeforeItWasEmptied() throws IOException {
+        replica.host.raft.delete(replica.group, replica.host);
+        replica.host.raft.openEmpty(replica.group, new LogPosition(1, -1), replica.host);
+        LogEntryProto.Builder joint = FakeLeader.configuration(0, replica.founders()).toBuilder();
+        joint.getConfigurationEntryBuilder()
+                .addAllOldPeers(joint.getConfigurationEntry().getPeersList());
+
+        copy(joint.build());
+        copy(joint.build(), FakeLeader.configuration(1, replica.founders()));
+
+        assertThatThrownBy(() -> replica.gated().requestVote(voteRequest())).hasMessageContaining("STARTING");
+    }
+
     @Test
     void shouldVoteWhileItJoinsIfItWasRecoveredBeforeItReachedItsDismissal() throws IOException {
         RaftHost raft = replica.host.raft;
@@ -98,9 +115,12 @@ final class StrandedReplicaTest {
     }
 
     private void assertVotes() throws IOException {
-        var request = replica.leader(THIRD, 2).requestVote(TermIndex.valueOf(1, 1), false);
-        assertThat(replica.gated().requestVote(request).getServerReply().getSuccess())
+        assertThat(replica.gated().requestVote(voteRequest()).getServerReply().getSuccess())
                 .isTrue();
+    }
+
+    private RequestVoteRequestProto voteRequest() {
+        return replica.leader(THIRD, 2).requestVote(TermIndex.valueOf(1, 1), false);
     }
 
     private LogEntryProto admission(boolean voter) {

@@ -23,7 +23,13 @@ public final class VotingRights {
      * @param founder whether they were created with the group
      * @param dismissal the entry after which they were created empty; {@link LogPosition#NONE} if none is recorded
      */
-    public record Origin(boolean founder, LogPosition dismissal) {}
+    public record Origin(boolean founder, LogPosition dismissal) {
+
+        /** If not, the replica may have lost files, and a configuration that it copies may name it as it was before. */
+        boolean isKnown() {
+            return founder || dismissal.index() >= 0;
+        }
+    }
 
     private VotingRights() {}
 
@@ -63,8 +69,7 @@ public final class VotingRights {
      * Starts the election timer of a replica that its own log makes a member. Ratis waits for an append from a leader that has finished the
      * admission. If the entry is lost with that leader, none ever arrives, and only a candidate learns that it is {@link #isOutsider no member}.
      */
-    public static void startIfMember(RaftServer.Division division) {
-        RaftServerImpl server = (RaftServerImpl) division;
+    static void startIfMember(RaftServerImpl server) {
         synchronized (server) {
             RaftConfigurationImpl members = server.getRaftConf();
             boolean member = members.containsInConf(server.getId(), RaftPeerRole.LISTENER)
@@ -72,6 +77,14 @@ public final class VotingRights {
             if (member && !isSuspended(server)) {
                 start(server, "admitted");
             }
+        }
+    }
+
+    /** Applies {@link #startIfMember} after an append to a replica that is catching up. */
+    public static void startIfAdmitted(RaftServer.Division division) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        if (origin(server).isKnown()) {
+            startIfMember(server);
         }
     }
 
@@ -88,10 +101,7 @@ public final class VotingRights {
 
     /** Whether a replica that is not suspended is known to have lost no vote or entry that still counts. */
     private static boolean isIntact(RaftServerImpl server) {
-        Origin origin = origin(server);
-        return origin.founder()
-                || origin.dismissal().index() >= 0
-                || server.getRaftConf().containsInOldConf(server.getId());
+        return origin(server).isKnown() || server.getRaftConf().containsInOldConf(server.getId());
     }
 
     /**
