@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +109,22 @@ final class HostedGroup implements AppendGate.Log {
 
     AppendGate gate() {
         return gate;
+    }
+
+    /**
+     * Whether an append could block its thread. One that starts a term syncs the vote, and one that ends a leadership fails its proposals
+     * first. During a copy, a snapshot notice holds the group's monitor while it syncs the members.
+     */
+    boolean appendMayWait(long leaderTerm) {
+        try {
+            gate.checkOpen();
+            DivisionInfo info = division().getInfo();
+            return leaderTerm > info.getCurrentTerm()
+                    || !info.isFollower()
+                    || machine.copy().running();
+        } catch (IOException e) {
+            return false; // it will be rejected
+        }
     }
 
     /** Held by who answers a notice to install a snapshot, and while the group is renewed. */

@@ -5,13 +5,10 @@ import io.gq.raft.leader.Admission;
 import io.gq.raft.leader.GroupAppender;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.transport.PeerTransport;
-import java.io.IOException;
-import java.util.Optional;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -82,21 +79,11 @@ public final class PeerRpcType implements RpcType {
                     new IdleFollowers(wiring.groups()));
         }
 
-        /**
-         * An append that starts a term syncs the vote, and one that ends a leadership fails its proposals first.
-         */
         private boolean mayWait(AppendEntriesRequestProto request) {
-            Optional<HostedGroup> group = wiring.groups().find(GatedServer.groupOf(request.getServerRequest()));
-            try {
-                if (group.isEmpty()) {
-                    return false;
-                }
-                group.get().gate().checkOpen();
-                DivisionInfo info = group.get().division().getInfo();
-                return request.getLeaderTerm() > info.getCurrentTerm() || !info.isFollower();
-            } catch (IOException e) {
-                return false; // it will be refused
-            }
+            return wiring.groups()
+                    .find(GatedServer.groupOf(request.getServerRequest()))
+                    .filter(group -> group.appendMayWait(request.getLeaderTerm()))
+                    .isPresent();
         }
     }
 }

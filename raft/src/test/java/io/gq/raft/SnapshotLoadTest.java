@@ -66,6 +66,22 @@ final class SnapshotLoadTest {
         }
     }
 
+    /** A heartbeat would otherwise wait for the notice's syncs on an event loop, and delay all groups of that loop. */
+    @Test
+    void shouldTakeAppendsOffTheEventLoopDuringACopy(@TempDir Path directory) throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            FakeLeader leader = replica.leader(SECOND, 1);
+            replica.append(leader.append(null, 0, "a"));
+            replica.host.fetcher = (group, from, held) -> SnapshotFindingsTest.snapshot(9, "a");
+            HostedGroup hosted = replica.find(replica.group).orElseThrow();
+            assertThat(hosted.appendMayWait(1)).isFalse();
+
+            replica.gated().installSnapshot(leader.notice(TermIndex.valueOf(1, 10)));
+
+            assertThat(hosted.appendMayWait(1)).isTrue();
+        }
+    }
+
     @Test
     void shouldKeepTheMembersThatFollowTheSnapshotWhenANoticeIsLate(@TempDir Path directory) throws Exception {
         try (LoneReplica replica = new LoneReplica(directory)) {
