@@ -68,7 +68,7 @@ public interface GroupReplica extends ReplicatedGroup {
      * Leads term 1 without an election. The caller must know that a majority has completed {@link #firstVote} with true, and may call this
      * only once, in the process that created the replica.
      *
-     * @return false if those votes are for another replica, or the group has moved on
+     * @return false if those votes are for another replica, its own is not durable yet, or the group has moved on
      */
     boolean leadFirstTerm();
 

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -273,8 +274,8 @@ public final class RatisGroup implements GroupReplica {
     public boolean leadFirstTerm() {
         try {
             hosted.checkStands();
-            return firstTermAllowed && Candidacy.leadFirstTerm(hosted.division());
-        } catch (IOException | BrokerException | IllegalStateException e) { // the group is closing
+            return firstTermAllowed && firstVote().getNow(false) && Candidacy.leadFirstTerm(hosted.division());
+        } catch (IOException | BrokerException | IllegalStateException | CompletionException e) { // the group is ending
             return false;
         }
     }

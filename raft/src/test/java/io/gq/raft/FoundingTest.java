@@ -11,6 +11,7 @@ import io.gq.core.GroupId;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.SyncedEnds;
+import io.gq.testing.SyncCount;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +76,23 @@ final class FoundingTest {
         cluster.get(first.group(group).stepDown(TestCluster.LONG));
 
         assertThat(first.group(group).leadFirstTerm()).isFalse();
+    }
+
+    /** A power failure could erase its creation, and it would lead the term again with other entries. */
+    @Test
+    void shouldNotLeadTheFirstTermBeforeItsOwnVoteIsDurable() throws IOException {
+        AtomicReference<CompletableFuture<Void>> disk = new AtomicReference<>(CompletableFuture.completedFuture(null));
+        first.stop();
+        first.files = new SyncCount(
+                DISK, path -> path.toString().endsWith(".wal"), () -> disk.get().join());
+        first.start();
+        disk.set(new CompletableFuture<>());
+        try {
+            assertThat(first.raft.found(group, cluster.peers(), first).leadFirstTerm())
+                    .isFalse();
+        } finally {
+            disk.get().complete(null);
+        }
     }
 
     @Test
