@@ -39,10 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Changes who is a member of a group, one voter at a time; on the group's leader.
  *
- * <p>A leader that was elected while a dismissal was under way makes appenders for the members of both configurations, goes over to the
- * new one at once, and never stops the appender of the member that left. Ratis then fails in the middle of taking that member in again:
- * it would have two appenders. What it noted of the request before that stands in the way of every later one, for the rest of the term.
- * So such appenders are stopped before each change, and a leader whose change failed in the middle gives its leadership up.
+ * <p>If Ratis fails in the middle of a change, its record of the request blocks every later one for the rest of the term. The leader then
+ * steps down.
  */
 final class MembershipChanges {
 
@@ -254,7 +252,6 @@ final class MembershipChanges {
     private CompletableFuture<RaftClientReply> change(BiConsumer<List<RaftPeer>, List<RaftPeer>> change)
             throws IOException {
         RaftServer.Division division = hosted.division();
-        stopLeftovers(division);
         RaftConfiguration present = division.getRaftConf();
         List<RaftPeer> voters = new ArrayList<>(present.getCurrentPeers());
         List<RaftPeer> learners = new ArrayList<>(present.getCurrentPeers(RaftPeerRole.LISTENER));
@@ -276,31 +273,6 @@ final class MembershipChanges {
                 stepDown(inTheMiddle);
             }
         });
-    }
-
-    @SuppressWarnings(
-            "SynchronizationOnLocalVariableOrMethodParameter") // the monitor under which Ratis changes appenders
-    private void stopLeftovers(RaftServer.Division division) {
-        synchronized (division) {
-            RaftConfiguration configuration = division.getRaftConf();
-            if (!stable(configuration)) {
-                return;
-            }
-            for (LogAppender appender : hosted.readRounds().appenders()) {
-                boolean member =
-                        configuration.getPeer(appender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                                != null;
-                if (!member
-                        && appender.isRunning()
-                        && !appender.getLeaderState().isFollowerBootstrapping(appender.getFollower())) {
-                    LOG.info(
-                            "appender of a former member stopped group={} peer={}",
-                            hosted.id(),
-                            appender.getFollowerId());
-                    appender.getLeaderState().restart(appender); // which starts none for a peer that is no member
-                }
-            }
-        }
     }
 
     private void stepDown(IllegalStateException cause) {

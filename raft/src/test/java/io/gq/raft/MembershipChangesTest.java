@@ -62,6 +62,25 @@ final class MembershipChangesTest {
         }
     }
 
+    /** Heartbeats would keep a removed replica from ever noticing its removal. */
+    @Test
+    void shouldStopReplicatingToARemovedReplicaWhenTheLeaderChangedDuringItsDismissal() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3)) {
+            GroupId group = leaderChangesDuringDismissal(cluster);
+
+            cluster.write(group, "b");
+
+            assertThat(cluster.host(1)
+                            .raft
+                            .hosted(group)
+                            .orElseThrow()
+                            .division()
+                            .getInfo()
+                            .getFollowerNextIndices())
+                    .hasSize(1);
+        }
+    }
+
     /** After a lost response, the leader starts again from the first entry that it has not seen acknowledged. */
     @Test
     void shouldKeepALaterConfigurationWhenAnAppendIsRepeated() throws Exception {
@@ -139,10 +158,9 @@ final class MembershipChangesTest {
             GroupId group = leaderChangesDuringDismissal(cluster);
             TestCluster.Host lost = cluster.host(2);
             TestCluster.Host leader = cluster.awaitLeader(group);
-            assertThatThrownBy(() -> cluster.get(admitByRatisAlone(leader, group, lost)))
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("duplicated");
-            assertThatThrownBy(() -> cluster.get(admitByRatisAlone(leader, group, lost)))
+            assertThatThrownBy(() -> cluster.get(admitAsVoterAndLearner(leader, group, lost)))
+                    .hasMessageContaining("in existing peers");
+            assertThatThrownBy(() -> cluster.get(admitAsVoterAndLearner(leader, group, lost)))
                     .as("the failed request is in the way of every later one")
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage(null);
@@ -326,14 +344,15 @@ final class MembershipChangesTest {
         assertThatThrownBy(() -> host.open(group, founders)).isInstanceOf(BrokerException.class);
     }
 
-    private static CompletableFuture<?> admitByRatisAlone(
+    private static CompletableFuture<?> admitAsVoterAndLearner(
             TestCluster.Host leader, GroupId group, TestCluster.Host joining) throws IOException {
         HostedGroup hosted = leader.raft.hosted(group).orElseThrow();
         List<RaftPeer> voters = new ArrayList<>(hosted.division().getRaftConf().getCurrentPeers());
-        voters.add(RaftHostKind.PARTITIONS.raftPeer(joining.self));
+        RaftPeer peer = RaftHostKind.PARTITIONS.raftPeer(joining.self);
+        voters.add(peer);
         return leader.raft
                 .server()
                 .setConfigurationAsync(new SetConfigurationRequest(
-                        ClientId.randomId(), leader.raft.server().getId(), hosted.raftId(), 1, voters));
+                        ClientId.randomId(), leader.raft.server().getId(), hosted.raftId(), 1, voters, List.of(peer)));
     }
 }

@@ -302,6 +302,7 @@ final class PooledLeader extends LeaderStateImpl {
                 synchronized (server) {
                     if (isRunning()) {
                         event.execute();
+                        stopAppendersOfFormerMembers();
                     }
                 }
             }
@@ -310,6 +311,21 @@ final class PooledLeader extends LeaderStateImpl {
         }
         if (commitDue || !events.isEmpty()) {
             serialStep.wakeSoon();
+        }
+    }
+
+    /**
+     * Ratis never stops them in a leader that was elected under a joint configuration. A removed replica would then not notice its removal,
+     * and its next admission would fail.
+     */
+    private void stopAppendersOfFormerMembers() {
+        if (isRunning() && hasSettledMembers()) {
+            RaftConfigurationImpl members = server.getRaftConf();
+            for (LogAppender appender : appenders) {
+                if (!members.containsInConf(appender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
+                    restart(appender); // which starts no other for a peer that is no member
+                }
+            }
         }
     }
 
