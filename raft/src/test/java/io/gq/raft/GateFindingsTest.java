@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.core.NodeId;
+import io.gq.core.PeerId;
 import io.gq.core.replication.Leadership;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,6 +105,37 @@ final class GateFindingsTest {
                     .containsOnlyKeys(0L);
             assertThat(replica.log().getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(2, 1));
         }
+    }
+
+    @Test
+    void shouldRejectTheNextIndexIfItFollowsAnEntryOfAnotherTerm() throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            replica.append(replica.leader(LoneReplica.SECOND, 1).append(null, 0, "a", "lost"));
+            FakeLeader later = replica.leader(LoneReplica.THIRD, 2);
+            replica.append(later.heartbeat(TermIndex.valueOf(1, 0), -1));
+
+            var reply = replica.append(later.append(TermIndex.valueOf(2, 1), 2, "c"));
+
+            assertThat(reply.getServerReply().getSuccess()).isFalse();
+            assertThat(replica.log().getNextIndex()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void shouldGiveAnUnknownCandidateNoSecondVoteInATerm() throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            PeerId unknown = new PeerId(new NodeId(4), TestCluster.incarnation(4));
+            replica.append(replica.leader(LoneReplica.SECOND, 1).append(null, 0, "a"));
+
+            assertThat(votes(replica, LoneReplica.THIRD, 2)).isTrue();
+            assertThat(votes(replica, unknown, 2)).isFalse();
+            assertThat(votes(replica, unknown, 3)).isTrue();
+        }
+    }
+
+    private static boolean votes(LoneReplica replica, PeerId candidate, long term) throws IOException {
+        var request = replica.leader(candidate, term).requestVote(TermIndex.valueOf(1, 5), false);
+        return replica.gated().requestVote(request).getServerReply().getSuccess();
     }
 
     @Test

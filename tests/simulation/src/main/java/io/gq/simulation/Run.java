@@ -70,7 +70,8 @@ final class Run {
         awaitReady();
         stage.awaitActors(PROGRESS_MAX);
         if (cluster.startedWithWrongClock()) {
-            process.pause(Stage.CLOCK_SETTLING); // until then, that broker rejects delays and schedules
+            stage.note("waits until a broker that started with a wrong clock accepts delays and schedules again");
+            process.pause(Stage.CLOCK_SETTLING);
         }
 
         workloads.forEach((name, workload) -> stage.spawn(name, workload::verify));

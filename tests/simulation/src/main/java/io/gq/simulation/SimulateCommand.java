@@ -117,7 +117,15 @@ public final class SimulateCommand implements Callable<Integer> {
 
     public static void main(String[] arguments) {
         RepeatableJvm.require();
-        System.exit(new CommandLine(new SimulateCommand()).execute(arguments));
+        System.exit(new CommandLine(new SimulateCommand())
+                .setParameterExceptionHandler((problem, unused) -> reject(problem))
+                .execute(arguments));
+    }
+
+    private static int reject(ParameterException problem) {
+        System.err.println(problem.getMessage());
+        System.err.println("Run simulate.sh --help-all for all options.");
+        return CommandLine.ExitCode.USAGE;
     }
 
     @Override

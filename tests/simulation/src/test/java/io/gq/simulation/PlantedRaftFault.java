@@ -14,6 +14,16 @@ enum PlantedRaftFault {
             " && held.getTerm() == entry.getTerm()",
             "",
             "Logs differ|Lost entry|No majority|Early acknowledgement"),
+    APPEND_CONTINUES_A_LOG_OF_ANOTHER_TERM(
+            "org/apache/ratis/server/impl/DirectAppends",
+            "|| request.getPreviousLog().getTerm() != last.getTerm()",
+            "",
+            "Logs differ"),
+    UNKNOWN_CANDIDATE_GETS_A_SECOND_VOTE(
+            "org/apache/ratis/server/impl/UnknownCandidates",
+            "getCandidateTerm() > server",
+            "getCandidateTerm() >= server",
+            "Two votes"),
     ANY_FOUNDER_LEADS_THE_FIRST_TERM(
             "org/apache/ratis/server/impl/Candidacy",
             "!server.getId().equals(state.getVotedFor())",

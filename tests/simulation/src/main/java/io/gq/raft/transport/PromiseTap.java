@@ -33,6 +33,8 @@ public final class PromiseTap implements Sockets.Wiretap {
         /** A request for votes is the candidate's vote for itself. */
         void voted(GroupId group, long term, PeerId voter, PeerId candidate);
 
+        void denied(GroupId group, long term, PeerId voter, PeerId candidate);
+
         /** @param last entry of the append, or {@link LogPosition#NONE} for a heartbeat */
         void acknowledged(GroupId group, long term, PeerId follower, LogPosition last);
 
@@ -89,9 +91,8 @@ public final class PromiseTap implements Sockets.Wiretap {
                 }
             } else if (first != null) {
                 reportAgreement(first, InstallSnapshotReplyProto.parseFrom(body));
-            } else if (vote != null
-                    && RequestVoteReplyProto.parseFrom(body).getServerReply().getSuccess()) {
-                reportVote(vote, vote.getServerRequest().getReplyId());
+            } else if (vote != null) {
+                reportResponse(vote, RequestVoteReplyProto.parseFrom(body));
             }
         }
     };
@@ -117,6 +118,19 @@ public final class PromiseTap implements Sockets.Wiretap {
                     group(header.getRaftGroupId()),
                     peer(header.getReplyId()),
                     new LogPosition(first.getTerm(), first.getIndex()));
+        }
+    }
+
+    private void reportResponse(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
+        RaftRpcRequestProto header = request.getServerRequest();
+        if (reply.getServerReply().getSuccess()) {
+            reportVote(request, header.getReplyId());
+        } else {
+            listener.denied(
+                    group(header.getRaftGroupId()),
+                    request.getCandidateTerm(),
+                    peer(header.getReplyId()),
+                    peer(header.getRequestorId()));
         }
     }
 

@@ -145,6 +145,8 @@ final class SimulatedBroker implements Machine.Program {
     }
 
     private static void audit(SimulatedProcess own, byte[] lines) {
-        own.world().trace().print(own.name(), () -> "audit " + new String(lines, StandardCharsets.UTF_8).strip());
+        new String(lines, StandardCharsets.UTF_8)
+                .lines()
+                .forEach(line -> own.world().trace().print(own.name(), () -> "audit " + line));
     }
 }

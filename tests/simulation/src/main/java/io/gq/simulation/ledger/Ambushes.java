@@ -1,5 +1,7 @@
 package io.gq.simulation.ledger;
 
+import io.gq.raft.GroupReplica;
+import io.gq.raft.StrayAppend;
 import io.gq.simulation.machine.Fault;
 import io.gq.simulation.machine.Machine;
 import io.gq.simulation.network.Link;
@@ -15,14 +17,16 @@ final class Ambushes {
 
     private final LedgerCluster cluster;
     private final LedgerClients clients;
+    private final LedgerOperator operator;
     private final SimulatedProcess process;
     private final RandomGenerator random;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private boolean running;
 
-    Ambushes(LedgerCluster cluster, LedgerClients clients, SimulatedProcess process) {
+    Ambushes(LedgerCluster cluster, LedgerClients clients, LedgerOperator operator, SimulatedProcess process) {
         this.cluster = cluster;
         this.clients = clients;
+        this.operator = operator;
         this.process = process;
         this.random = cluster.world.random();
     }
@@ -34,10 +38,10 @@ final class Ambushes {
             while (running) {
                 LedgerGroup group = Draw.oneOf(random, cluster.liveGroups());
                 cluster.leader(group).ifPresent(leader -> {
-                    if (Draw.oneIn(random, 3)) {
-                        exile(group, leader);
-                    } else {
-                        splitVote(group, leader);
+                    switch (random.nextInt(7)) {
+                        case 0, 1 -> exile(group, leader);
+                        case 2 -> hideAdmission(group, leader);
+                        default -> splitVote(group, leader);
                     }
                 });
                 pause(0, 2_000);
@@ -60,7 +64,7 @@ final class Ambushes {
                 .flatMap(other -> Stream.of(link(leader, other), link(other, leader)))
                 .toList();
         links.forEach(Link::cut);
-        write(group, leader, Draw.between(random, 5, 120));
+        write(group, leader, Draw.between(random, 5, Draw.oneIn(random, 3) ? 30 : 120));
         for (int terms = Draw.between(random, 1, 3); terms > 0; terms--) {
             LedgerServer successor = Draw.oneOf(random, others);
             cluster.campaign(group, successor);
@@ -73,12 +77,45 @@ final class Ambushes {
             if (random.nextBoolean()) {
                 cluster.expectReaders(group, successor, leader.node());
             }
+            continueTail(group, successor, leader);
         }
         if (random.nextBoolean()) {
             others.forEach(other -> cluster.machines.resetConnections(
                     machine(leader).host(), machine(other).host()));
         }
         links.forEach(Link::mend);
+    }
+
+    /** The entry has the next index of the follower's log, but follows an entry of another term. */
+    private void continueTail(LedgerGroup group, LedgerServer leader, LedgerServer follower) {
+        follower.inspect(group, GroupReplica::lastEntry)
+                .ifPresent(last -> cluster.tell(
+                        group,
+                        leader,
+                        "offers " + follower.node() + " the entry after " + last,
+                        replica -> CompletableFuture.completedFuture(
+                                StrayAppend.send(replica, follower.self(), last.index() + 1))));
+    }
+
+    /** A voter misses an admission. The new voter and one that it knows then ask for its vote in the same term. */
+    private void hideAdmission(LedgerGroup group, LedgerServer leader) {
+        List<LedgerServer> spare = cluster.servers.stream()
+                .filter(server -> !group.belongsOn(server.node()))
+                .toList();
+        if (spare.isEmpty()) {
+            return;
+        }
+        LedgerServer joining = Draw.oneOf(random, spare);
+        LedgerServer unaware = Draw.oneOf(random, votersExcept(group, leader));
+        LedgerServer known = Draw.oneOf(random, votersExcept(group, unaware));
+        Link entries = link(leader, unaware);
+        entries.cut();
+        operator.move(group, joining.node());
+        pause(200, 600);
+        cluster.campaign(group, known);
+        cluster.campaign(group, joining);
+        pause(20, 100);
+        entries.mend();
     }
 
     /** A voter learns of a term from a candidate that is behind, and votes in it for one whose request is late. */

@@ -42,7 +42,7 @@ public final class RaftRun {
         }
         LedgerOperator operator = new LedgerOperator(cluster, process);
         operator.start();
-        Ambushes ambushes = new Ambushes(cluster, clients, process);
+        Ambushes ambushes = new Ambushes(cluster, clients, operator, process);
         ambushes.start();
         new Nemesis(process, cluster.machines, false)
                 .injectDuring(plan.faults(), plan.nemeses(), FAULT_GAP_MEAN, () -> process.pause(LENGTH));

@@ -54,6 +54,11 @@ public final class Machines {
         }
 
         @Override
+        public void denied(GroupId group, long term, PeerId voter, PeerId candidate) {
+            invariants.denied(group, term, voter, candidate);
+        }
+
+        @Override
         public void acknowledged(GroupId group, long term, PeerId follower, LogPosition last) {
             invariants.acknowledged(group, term, follower, last);
         }

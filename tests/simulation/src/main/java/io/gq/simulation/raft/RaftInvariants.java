@@ -59,6 +59,13 @@ public final class RaftInvariants {
         history(group).voted(term, voter, candidate);
     }
 
+    public void denied(GroupId group, long term, PeerId voter, PeerId candidate) {
+        world.trace()
+                .print(
+                        "broker " + voter.node(),
+                        () -> "denies " + candidate.node() + " its vote in term " + term + " group=" + group);
+    }
+
     /** @param last entry of the append, or {@link LogPosition#NONE} for a heartbeat */
     public void acknowledged(GroupId group, long term, PeerId follower, LogPosition last) {
         history(group).acknowledged(term, follower, last);

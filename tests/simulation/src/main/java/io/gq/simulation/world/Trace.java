@@ -63,11 +63,12 @@ public final class Trace {
         recent.add(line);
     }
 
-    /** A line that repeats a recent one, except for a client's index, is only counted, so that retries and load do not hide the cause. */
+    /** A line that repeats a recent one, except for a client's index, is only counted, so that retries and load do not hide the cause. The count names the last such line of a client. */
     public List<String> recentLines(Predicate<String> relevant) {
         List<String> lines = new ArrayList<>();
         Deque<String> shown = new ArrayDeque<>();
         int repeated = 0;
+        String lastOfClients = "";
         for (Line line : recent) {
             String text = line.toString();
             if (!relevant.test(text)) {
@@ -78,6 +79,9 @@ public final class Trace {
                     : line.source() + line.event().get();
             if (shown.contains(content)) {
                 repeated++;
+                lastOfClients = line.source().equals("client")
+                        ? ", up to: " + line.event().get()
+                        : lastOfClients;
                 continue;
             }
             if (shown.size() == REPETITION_DISTANCE_MAX) {
@@ -85,8 +89,9 @@ public final class Trace {
             }
             shown.add(content);
             if (repeated > 0) {
-                lines.add(" ".repeat(13) + "... " + repeated + " repeated");
+                lines.add(" ".repeat(13) + "... " + repeated + " similar" + lastOfClients);
                 repeated = 0;
+                lastOfClients = "";
             }
             lines.add(text);
         }
