@@ -33,6 +33,7 @@ public final class DistrustedGroups implements GroupTrust {
     private final StorageFiles files;
     private final GroupRegistry registry;
     private final Function<GroupId, Path> directory;
+    private final Function<GroupId, Optional<HostedGroup>> hosted;
     private final WriteAheadLog wal;
     private final int entryBytesMax;
     private final Set<GroupId> marked = ConcurrentHashMap.newKeySet();
@@ -42,11 +43,13 @@ public final class DistrustedGroups implements GroupTrust {
             StorageFiles files,
             GroupRegistry registry,
             Function<GroupId, Path> directory,
+            Function<GroupId, Optional<HostedGroup>> hosted,
             WriteAheadLog wal,
             int entryBytesMax) {
         this.files = files;
         this.registry = registry;
         this.directory = directory;
+        this.hosted = hosted;
         this.wal = wal;
         this.entryBytesMax = entryBytesMax;
         registry.all().forEach((group, entry) -> {
@@ -151,6 +154,8 @@ public final class DistrustedGroups implements GroupTrust {
         if (why(group).isEmpty()) {
             throw notDistrusted(group);
         }
+        // A group is marked before it closes. Until then, its last entries are only in the write-ahead log.
+        hosted.apply(group).ifPresent(HostedGroup::awaitClosed);
         try {
             wal.restoreIfAbandoned(group);
             Path current = directory.apply(group).resolve("current");

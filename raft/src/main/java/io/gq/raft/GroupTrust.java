@@ -37,7 +37,7 @@ public interface GroupTrust {
      * What a distrusted group holds whole, including what only the write-ahead log has. Discards nothing.
      *
      * @throws BrokerException INVALID_REQUEST where it is not distrusted, REPLICA_DAMAGED where it holds nothing of use, STORAGE_ERROR
-     *     where it cannot be read
+     *     where it cannot be read, NOT_READY where it takes seconds to close
      */
     DistrustedHolding holding(GroupId group, PayloadExamination payloads);
 

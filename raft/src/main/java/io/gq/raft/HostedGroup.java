@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -29,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class HostedGroup implements AppendGate.Log {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
+    private static final long CLOSE_WAIT_SECONDS = 3;
 
     private final GroupId id;
     private final RaftGroupId raftId;
@@ -41,6 +45,7 @@ final class HostedGroup implements AppendGate.Log {
     private final ReadRounds readRounds = new ReadRounds();
     private final FollowerReaders readers;
     private final ReentrantLock notices = new ReentrantLock();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile AppendGate gate;
     private volatile @Nullable Admission admission;
     private volatile RatisStateMachine machine;
@@ -199,6 +204,23 @@ final class HostedGroup implements AppendGate.Log {
 
     boolean ended() {
         return end.get() != null;
+    }
+
+    /** The group's files are complete, and nothing writes them any more. */
+    void markClosed() {
+        closed.complete(null);
+    }
+
+    /** @throws BrokerException NOT_READY if it is not {@linkplain #markClosed closed} in time */
+    void awaitClosed() {
+        try {
+            closed.get(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new BrokerException(ErrorCode.NOT_READY, "group " + id + " is still closing", e);
+        }
     }
 
     /** @throws BrokerException NOT_READY where the group was ended */

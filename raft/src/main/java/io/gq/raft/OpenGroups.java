@@ -259,5 +259,6 @@ final class OpenGroups {
         }
         hosted.machine().closeLogFiles();
         forget(hosted);
+        hosted.markClosed();
     }
 }

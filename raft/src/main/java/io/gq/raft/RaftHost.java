@@ -91,7 +91,7 @@ public final class RaftHost implements GroupHost {
         newGroups.resolveUnregistered(wal.isCorrupt() ? lostLog : null, wal::awaitsRestore);
         files.registerLost(wal::awaitsRestore);
         this.distrusted = new DistrustedGroups(
-                files.disk(), files.registry(), files::directory, wal, config.storedEntryBytesMax());
+                files.disk(), files.registry(), files::directory, this::hosted, wal, config.storedEntryBytesMax());
         if (wal.isCorrupt()) {
             distrusted.markAll(lostLog);
         }

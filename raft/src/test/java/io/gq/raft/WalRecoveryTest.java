@@ -3,16 +3,19 @@ package io.gq.raft;
 import static io.gq.raft.TestCluster.DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.gq.core.Feature;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.PayloadExtent;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.internals.RatisInternals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +95,27 @@ final class WalRecoveryTest {
         replica.host.start();
 
         assertThat(replica.host.open(replica.group, List.of()).lastEntry()).isEqualTo(new LogPosition(1, 0));
+    }
+
+    /** A group is marked before it is closed, and only closing moves its last entries from the write-ahead log to its own files. */
+    @Test
+    void shouldExamineADistrustedGroupOnlyOnceItHasClosed() throws Exception {
+        FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);
+        replica.append(leader.append(null, 0, "a"));
+        replica.append(leader.append(TermIndex.valueOf(1, 0), 1, "b", "c"));
+        HostedGroup hosted = replica.find(replica.group).orElseThrow();
+        hosted.end("it is suspected");
+        GroupTrust trust = replica.host.raft.distrusted();
+        trust.add(replica.group, Distrust.UNSYNCED);
+
+        FutureTask<DistrustedHolding> holding = new FutureTask<>(() -> trust.holding(
+                replica.group, (group, tail) -> new PayloadExtent(LogPosition.NONE, tail.endIndex(), 0, 0)));
+        Thread operator = new Thread(holding);
+        operator.start();
+        await().until(() -> holding.isDone() || operator.getState() == Thread.State.TIMED_WAITING);
+        ((OpenGroups) RatisInternals.value(replica.host.raft, "groups")).remove(hosted);
+
+        assertThat(holding.get().last()).isEqualTo(new LogPosition(1, 2));
     }
 
     @Test

@@ -460,7 +460,7 @@ public final class WriteAheadLog implements AutoCloseable {
         forget(group);
     }
 
-    /** As {@link #restore}, for reading the files of a group that may still be closing. */
+    /** As {@link #restore}, for only reading the files, so it writes nothing unless they are incomplete. */
     public void restoreIfAbandoned(GroupId group) throws IOException {
         if (unrestored.contains(group)) {
             restore(group);
