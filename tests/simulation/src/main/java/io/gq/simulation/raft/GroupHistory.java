@@ -26,6 +26,7 @@ final class GroupHistory {
     static final class Promises {
         final NavigableMap<Long, PeerId> votes = new TreeMap<>();
         LogPosition flushed = LogPosition.NONE;
+        long campaignTerm;
 
         /** Acknowledged since the replica was last checked. */
         final List<LoggedEntry> acknowledged = new ArrayList<>();
@@ -43,6 +44,9 @@ final class GroupHistory {
     private final Map<PeerInTerm, Long> lastAnswerNanos = new HashMap<>();
     /** The voters of each candidate. Unlike promises, they outlast a dismissal. */
     private final Map<PeerInTerm, Set<PeerId>> supporters = new HashMap<>();
+
+    /** The last term in which each peer campaigned before it was dismissed. A connection may hold those requests back until it has rejoined. */
+    private final Map<PeerId, Long> formerCampaignTerms = new HashMap<>();
 
     private final Map<LogPosition, LoggedEntry> entries = new HashMap<>();
     private final List<LoggedEntry> committed = new ArrayList<>();
@@ -69,6 +73,7 @@ final class GroupHistory {
 
     /** A replica that was dismissed starts anew as another member. */
     void release(PeerId peer) {
+        formerCampaignTerms.merge(peer, promisesOf(peer).campaignTerm, Math::max);
         promises.remove(peer);
     }
 
@@ -76,6 +81,9 @@ final class GroupHistory {
         supporters
                 .computeIfAbsent(new PeerInTerm(candidate, term), unused -> new HashSet<>())
                 .add(voter);
+        if (voter.equals(candidate) && term <= formerCampaignTerms.getOrDefault(voter, 0L)) {
+            return;
+        }
         PeerId earlier = promisesOf(voter).votes.put(term, candidate);
         if (earlier != null && !earlier.equals(candidate)) {
             violated("Two votes", voter + " voted for " + earlier + " and for " + candidate + " in term " + term);

@@ -113,6 +113,9 @@ final class ReplicaWatch {
             checkReadyForElection();
         }
         ledTerm = term;
+        if (role == RaftPeerRole.CANDIDATE) {
+            promises.campaignTerm = replica.getInfo().getCurrentTerm();
+        }
         if (term != NO_TERM || role == RaftPeerRole.CANDIDATE) {
             members = replica.getRaftConf();
         }
