@@ -84,16 +84,18 @@ class LargeBatchesTest {
     @BeforeAll
     static void start() throws InterruptedException {
         new Random(1).nextBytes(VALUE);
+        // First, because it takes over the log of the whole JVM.
+        defaults = EmbeddedBroker.start(
+                folder.resolve("defaults"), List.of("storage.disk_reserve_bytes=16MB", "groups.shards=1"));
         cluster = ClusterFixture.named("large-batches")
                 .nodes(2)
                 .kafka()
                 .set("max_message_size", "16MB")
                 .set("groups.shards", "1")
+                .set("fetch.response_bytes_max", "60MB")
                 .set("http.api", "write")
                 .set("storage.cleanup_interval", "200ms")
                 .start();
-        defaults = EmbeddedBroker.start(
-                folder.resolve("defaults"), List.of("storage.disk_reserve_bytes=16MB", "groups.shards=1"));
         client = GqClient.connect(cluster.bootstrap());
         producer = client.producer().deliveryTimeout(PATIENCE).build();
     }
@@ -295,12 +297,14 @@ class LargeBatchesTest {
     @Test
     void shouldNotPutMoreIntoAResponseThanAClientCanReceive() {
         client.admin().createTopic(new NewTopic("wide", 10, 1, Map.of()));
-        Map<Integer, List<Integer>> byLeader = client.admin().describeTopic("wide").topic().partitions().stream()
-                .collect(groupingBy(p -> p.leader(), mapping(p -> p.partition(), toList())));
-        List<TopicPartition> together = Collections.max(byLeader.values(), comparing(List::size)).stream()
+        // Not by leader, which the broker that describes the topic may not know yet.
+        Map<List<Integer>, List<Integer>> byBroker = client.admin().describeTopic("wide").topic().partitions().stream()
+                .collect(groupingBy(p -> p.replicas(), mapping(p -> p.partition(), toList())));
+        List<TopicPartition> together = Collections.max(byBroker.values(), comparing(List::size)).stream()
                 .limit(5)
                 .map(partition -> new TopicPartition("wide", partition))
                 .toList();
+        assertThat(together).hasSize(5);
         // Four of these leave room in the largest fetch, and the fifth would take the response beyond 64 MB.
         byte[] value = new byte[14 << 20];
         together.forEach(
