@@ -20,6 +20,7 @@ import io.gq.core.security.Authorizer;
 import io.gq.core.service.HealthView;
 import io.gq.proto.v1.Endpoint;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -116,8 +117,14 @@ public final class Broker implements AutoCloseable {
         try {
             startParts();
         } catch (IOException e) {
-            throw new BrokerException(ErrorCode.STORAGE_ERROR, "data_dir " + config.dataDir() + ": " + e, e);
+            throw storageError(e);
+        } catch (UncheckedIOException e) {
+            throw storageError(e.getCause());
         }
+    }
+
+    private BrokerException storageError(@Nullable IOException cause) {
+        return new BrokerException(ErrorCode.STORAGE_ERROR, "data_dir " + config.dataDir() + ": " + cause, cause);
     }
 
     private void startParts() throws IOException, InterruptedException {
