@@ -156,7 +156,8 @@ public interface GroupReplica extends ReplicatedGroup {
     /**
      * Takes a checkpoint now and purges what it makes superfluous in the Raft log, so that trimmed payload can leave the disk.
      *
-     * @return the index up to which (inclusive) everything is durable in the machine
+     * @return the index up to which (inclusive) everything is durable in the machine; fails with NOT_READY while a snapshot is
+     *     being installed, and with TIMEOUT
      */
     CompletableFuture<Long> checkpoint(Duration timeout);
 

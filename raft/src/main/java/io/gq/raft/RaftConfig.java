@@ -216,7 +216,6 @@ public record RaftConfig(
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(p, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(p, false);
-        RaftServerConfigKeys.Snapshot.setCreationGap(p, 1);
     }
 
     private static TimeDuration time(Duration duration) {

@@ -32,7 +32,6 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
@@ -370,13 +369,8 @@ public final class RatisGroup implements GroupReplica {
 
     @Override
     public CompletableFuture<Long> checkpoint(Duration timeout) {
-        CompletableFuture<RaftClientReply> reply =
-                call(() -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                        clientId, server.getId(), hosted.raftId(), callIds.incrementAndGet(), timeout.toMillis(), 1)));
-        return reply.handle((done, failure) -> {
-            Replies.check(done, failure);
-            return done.getLogIndex();
-        });
+        return within(
+                "checkpoint", ErrorCode.TIMEOUT, timeout, call(() -> PooledDivision.checkpoint(hosted.division())));
     }
 
     @Override

@@ -78,6 +78,11 @@ public final class PooledDivision {
                 .ifPresent(leader -> ((PooledLeader) leader).abortStaging());
     }
 
+    /** Ratis' own request cannot report a snapshot in progress, and shares the result of a checkpoint that began earlier. */
+    public static CompletableFuture<Long> checkpoint(RaftServer.Division division) {
+        return ((PooledUpdater) ((RaftServerImpl) division).getState().getStateMachineUpdater()).requestCheckpoint();
+    }
+
     /** There is something to apply. */
     public static void wakeUpdater(RaftServer.Division division) {
         ((RaftServerImpl) division).getState().notifyStateMachineUpdater();

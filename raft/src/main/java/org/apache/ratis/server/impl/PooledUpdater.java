@@ -1,8 +1,15 @@
 package org.apache.ratis.server.impl;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.raft.log.GroupLog;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -10,6 +17,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Preconditions;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,12 +47,12 @@ final class PooledUpdater extends StateMachineUpdater {
     private final SerialStep serialStep;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
+    private final Queue<CompletableFuture<Long>> checkpointRequests = new ConcurrentLinkedQueue<>();
     private volatile State state = State.RUNNING;
 
     // used only by the step
     private long applied;
     private long checkpointed;
-    private boolean checkpointRequested;
 
     /** After a failed checkpoint, none is overdue before this entry is applied. */
     private long retryIndex = Long.MIN_VALUE;
@@ -86,6 +94,14 @@ final class PooledUpdater extends StateMachineUpdater {
         serialStep.wake();
     }
 
+    /** Completes with the index of a checkpoint that covers everything committed before the call. */
+    CompletableFuture<Long> requestCheckpoint() {
+        CompletableFuture<Long> request = new CompletableFuture<>();
+        checkpointRequests.add(request);
+        serialStep.wake();
+        return request;
+    }
+
     /** Waits until what is committed now has been applied, and the machine is closed. */
     @Override
     void stopAndJoin() throws InterruptedException {
@@ -114,9 +130,25 @@ final class PooledUpdater extends StateMachineUpdater {
     }
 
     private void step() {
-        if (stopped.getCount() == 0) {
-            return;
+        List<CompletableFuture<Long>> requests = new ArrayList<>(0);
+        while (!checkpointRequests.isEmpty()) {
+            requests.add(checkpointRequests.remove());
         }
+        if (stopped.getCount() > 0) {
+            step(requests);
+        }
+        requests.forEach(request -> reject(request, "the replica is closing or loading a snapshot"));
+    }
+
+    /** Has no effect on a request that is complete. */
+    private static void reject(CompletableFuture<Long> request, @Nullable String reason) {
+        if (!request.isDone()) {
+            request.completeExceptionally(
+                    new BrokerException(ErrorCode.NOT_READY, "cannot take a checkpoint: " + reason));
+        }
+    }
+
+    private void step(List<CompletableFuture<Long>> requests) {
         try {
             if (state == State.RELOAD) {
                 reload();
@@ -126,8 +158,8 @@ final class PooledUpdater extends StateMachineUpdater {
                 if (state == State.RUNNING && !stopping.get()) {
                     checkpointed(updated.adoptCheckpoint());
                 }
-                if (isCheckpointDue()) {
-                    checkpoint();
+                if (state == State.RUNNING && (!requests.isEmpty() || isCheckpointOverdue())) {
+                    checkpoint(requests);
                 }
             }
         } catch (IOException | RuntimeException | Error e) {
@@ -160,7 +192,7 @@ final class PooledUpdater extends StateMachineUpdater {
                 }
                 apply(entry);
             }
-            return state == State.RUNNING && !stopping.get() && !updated.hasNewCheckpoint() && !isCheckpointDue();
+            return state == State.RUNNING && !stopping.get() && !updated.hasNewCheckpoint() && !isCheckpointOverdue();
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
             return false;
@@ -205,19 +237,11 @@ final class PooledUpdater extends StateMachineUpdater {
         state = State.RUNNING;
     }
 
-    private boolean isCheckpointDue() {
-        if (state != State.RUNNING) {
-            return false;
-        }
-        checkpointRequested |= server.getSnapshotRequestHandler().shouldTriggerTakingSnapshot(); // true only once
-        return checkpointRequested || (!stopping.get() && isCheckpointOverdue());
-    }
-
     /** A checkpoint in the background does not pause applying, so it gets as many entries again to finish. */
     private boolean isCheckpointOverdue() {
         long entries = applied - checkpointed;
         long entriesMax = updated.checkpointEntries();
-        if (entries < entriesMax || applied < retryIndex) {
+        if (entries < entriesMax || applied < retryIndex || stopping.get()) {
             return false;
         }
         if (delegatedAfter != checkpointed && updated.requestCheckpoint()) {
@@ -226,18 +250,16 @@ final class PooledUpdater extends StateMachineUpdater {
         return delegatedAfter != checkpointed || entries >= 2 * entriesMax;
     }
 
-    private void checkpoint() {
-        checkpointRequested = false;
-        long index;
+    private void checkpoint(List<CompletableFuture<Long>> requests) {
         try {
-            index = machine.takeSnapshot();
+            long index = applied == checkpointed ? checkpointed : machine.takeSnapshot();
+            requests.forEach(request -> request.complete(index));
+            checkpointed(index);
         } catch (IOException e) {
-            LOG.error("checkpoint failed group={}", server.getMemberId(), e);
+            LOG.warn("cannot take a checkpoint group={} cause={}", server.getMemberId(), e.toString());
             retryIndex = applied + updated.checkpointEntries();
-            return;
+            requests.forEach(request -> reject(request, e.getMessage()));
         }
-        server.getSnapshotRequestHandler().completeTakingSnapshot(index);
-        checkpointed(index);
     }
 
     private void checkpointed(long index) {
