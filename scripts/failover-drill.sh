@@ -20,10 +20,12 @@ it, and waits until the cluster is healthy. Finally, all records are read back a
   --pause-seconds S   Duration of a pause (default: 10).
   --settle-seconds S  Duration of the load on a healthy cluster before each trial (default: 20).
   --keep              Keep the test topic.
-  -o json             Print a final line {mode, trials, gap_ms_p50, gap_ms_max, acked, lost, duplicated, reordered}.
+  -o json             Print a final line {mode, trials, gap_ms_p50, gap_ms_max, acked, lost, duplicated, reordered,
+                      pause_ms_p50, pause_ms_max}.
 
-GAP is the longest time without an acknowledgement on a partition that the broker led. ALL BACK is the time from the signal until all
-of those partitions had acknowledged a record under a new leader.
+PAUSE is the time from the signal until a partition that the broker led acknowledges a record under a new leader. The drill writes to each of
+them at that moment. GAP is the longest time between two of a partition's acknowledgements, so it includes the interval between its records.
+With --settle-seconds 0, the first trial on a new cluster shows the pause on cold brokers.
 
 Example: scripts/failover-drill.sh --mode pause --trials 5 --partitions 30
 

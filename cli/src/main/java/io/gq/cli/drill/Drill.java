@@ -91,7 +91,7 @@ public final class Drill {
             load.start();
             awaitAcknowledgements("the load to start", allPartitions(), System.nanoTime());
             for (int trial = 1; trial <= settings.trials(); trial++) {
-                results.add(trial(trial, replicas));
+                results.add(trial(trial, replicas, load));
             }
         }
         progress.println("reading everything back");
@@ -112,7 +112,7 @@ public final class Drill {
         target.deleteTopic(settings.topic());
     }
 
-    private TrialResult trial(int trial, int replicas) throws DrillFailure {
+    private TrialResult trial(int trial, int replicas, DrillLoad load) throws DrillFailure {
         settle();
         Map<Integer, Integer> leaders = target.leaders(settings.topic());
         int wanted = (trial - 1) % settings.partitions();
@@ -128,7 +128,11 @@ public final class Drill {
         long beginNs = System.nanoTime();
         settings.fault().begin(process);
         long firstValueWithout = journal.next();
-        settings.fault().end(process, settings.pause());
+        try {
+            led.forEach(load::send); // or each pause would include the wait for the next record of its partition
+        } finally {
+            settings.fault().end(process, settings.pause());
+        }
         if (settings.fault().ends() && replicas < REPLICAS_THAT_BEAR_A_LOSS) {
             target.startBrokers(); // nobody else can lead
         }
@@ -136,13 +140,14 @@ public final class Drill {
         awaitAcknowledgements("new leaders of partitions " + led, led, endNs);
         long backNs = System.nanoTime();
         Map<Integer, Long> gaps = new TreeMap<>();
-        long lastNs = beginNs;
+        List<Long> pauses = new ArrayList<>();
         for (int partition : led) {
             gaps.put(
                     partition,
                     TimeUnit.NANOSECONDS.toMillis(
                             timeline.longestGap(partition, beginNs, backNs).ns()));
-            lastNs = Math.max(lastNs, takenOverNs(partition, beginNs, firstValueWithout, backNs));
+            pauses.add(TimeUnit.NANOSECONDS.toMillis(
+                    takenOverNs(partition, beginNs, firstValueWithout, backNs) - beginNs));
         }
         progress.println("trial " + trial + ": " + settings.fault().done() + " node " + victim
                 + ", gap in ms by partition " + gaps);
@@ -153,23 +158,18 @@ public final class Drill {
         long healthyMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);
         progress.println("trial " + trial + ": cluster healthy again after " + healthyMs / 1000 + " s");
         awaitAcknowledgements("the load to resume", allPartitions(), System.nanoTime());
-        return new TrialResult(
-                trial,
-                victim,
-                gaps,
-                TimeUnit.NANOSECONDS.toMillis(lastNs - beginNs),
-                healthyMs,
-                firstValue,
-                journal.next());
+        return new TrialResult(trial, victim, gaps, pauses, healthyMs, firstValue, journal.next());
     }
 
     /**
-     * When the partition's next leader first acknowledged something: where the longest silence ended of those before a record was
-     * acknowledged that the broker cannot have seen any more. A later one has another cause, or is the time between two records.
+     * When the partition's next leader first acknowledged something, which is a record that the broker cannot have seen. A broker that is
+     * stopped hands over before it exits, so there it is the end of the longest silence before such a record.
      */
     private long takenOverNs(int partition, long beginNs, long firstValueWithout, long endNs) {
         long surelyNs = timeline.firstSince(partition, firstValueWithout).orElse(endNs);
-        return timeline.longestGap(partition, beginNs, surelyNs).toNs();
+        return settings.fault() == Fault.STOP
+                ? timeline.longestGap(partition, beginNs, surelyNs).toNs()
+                : surelyNs;
     }
 
     /** Brokers that have just started are slow until their code is compiled. */

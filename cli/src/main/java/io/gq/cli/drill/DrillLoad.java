@@ -35,13 +35,17 @@ final class DrillLoad implements AutoCloseable {
 
     private void run() {
         long due = System.nanoTime();
-        while (!stopping) {
-            long value = journal.next();
-            int partition = (int) (value % journal.partitions());
-            sender.send(partition, encode(value), new Told(partition, value));
+        for (int partition = 0; !stopping; partition = (partition + 1) % journal.partitions()) {
+            send(partition);
             due += intervalNs;
             LockSupport.parkNanos(due - System.nanoTime());
         }
+    }
+
+    /** Sends one record. Synchronized, because the values of a partition must be sent in ascending order. */
+    synchronized void send(int partition) {
+        long value = journal.next();
+        sender.send(partition, encode(value), new Told(partition, value));
     }
 
     private final class Told implements DrillTarget.Answer {

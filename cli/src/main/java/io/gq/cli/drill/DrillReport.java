@@ -51,12 +51,13 @@ public final class DrillReport {
     public void print(PrintStream out) {
         out.printf(
                 Locale.ROOT,
-                "%-6s %-7s %9s %9s %9s %9s %6s %11s %10s%n",
+                "%-6s %-7s %9s %9s %9s %9s %9s %6s %11s %10s%n",
                 "TRIAL",
                 fault.done().toUpperCase(Locale.ROOT),
+                "PAUSE P50",
+                "PAUSE MAX",
                 "GAP P50",
                 "GAP MAX",
-                "ALL BACK",
                 "ACKED",
                 "LOST",
                 "DUPLICATED",
@@ -81,14 +82,16 @@ public final class DrillReport {
     private static void row(
             PrintStream out, String name, String broker, List<TrialResult> trials, DrillVerdict verdict) {
         List<Long> gaps = TrialResult.gapsMs(trials);
+        List<Long> pauses = TrialResult.pausesMs(trials);
         out.printf(
                 Locale.ROOT,
-                "%-6s %-7s %6d ms %6d ms %6d ms %9d %6d %11d %10d%n",
+                "%-6s %-7s %6d ms %6d ms %6d ms %6d ms %9d %6d %11d %10d%n",
                 name,
                 broker,
+                TrialResult.p50(pauses),
+                TrialResult.max(pauses),
                 TrialResult.p50(gaps),
                 TrialResult.max(gaps),
-                trials.stream().mapToLong(TrialResult::backMs).max().orElse(0),
                 verdict.acked(),
                 verdict.lost(),
                 verdict.duplicated(),
@@ -98,11 +101,12 @@ public final class DrillReport {
     /** One line for programs. */
     public String json() {
         List<Long> gaps = TrialResult.gapsMs(trials);
+        List<Long> pauses = TrialResult.pausesMs(trials);
         DrillVerdict verdict = verdict();
         return String.format(
                 Locale.ROOT,
                 "{\"mode\":\"%s\",\"trials\":%d,\"gap_ms_p50\":%d,\"gap_ms_max\":%d,\"acked\":%d,\"lost\":%d,"
-                        + "\"duplicated\":%d,\"reordered\":%d}",
+                        + "\"duplicated\":%d,\"reordered\":%d,\"pause_ms_p50\":%d,\"pause_ms_max\":%d}",
                 fault.label(),
                 trials.size(),
                 TrialResult.p50(gaps),
@@ -110,6 +114,8 @@ public final class DrillReport {
                 verdict.acked(),
                 verdict.lost(),
                 verdict.duplicated(),
-                verdict.reordered());
+                verdict.reordered(),
+                TrialResult.p50(pauses),
+                TrialResult.max(pauses));
     }
 }

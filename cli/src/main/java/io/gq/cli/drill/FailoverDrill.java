@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Measure failover by disrupting leaders under load.",
             "Each trial kills, stops or pauses the broker that leads a partition and"
-                    + " measures the gap in acknowledgements. The drill then reads the whole topic to"
+                    + " measures the pause until each of its partitions acknowledges again. The drill then reads the whole topic to"
                     + " check that no acknowledged record was lost, duplicated or reordered."
         },
         footer = {
@@ -103,7 +103,7 @@ public final class FailoverDrill implements Callable<Integer> {
             paramLabel = "table|json",
             defaultValue = "table",
             description = "Output format. json prints one object with mode, trials,"
-                    + " gap_ms_p50, gap_ms_max, acked, lost, duplicated and reordered.")
+                    + " gap_ms_p50, gap_ms_max, acked, lost, duplicated, reordered, pause_ms_p50 and pause_ms_max.")
     String output;
 
     @Option(names = "--keep", description = "Keep the drill's topic.")

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  *
  * @param broker node id of the one that was killed, stopped or paused
  * @param gapMsByPartition longest time without an acknowledgement of each partition that broker led
- * @param backMs from the fault's begin until each of these partitions acknowledged something under its next leader
+ * @param pausesMs for each of these partitions, from the fault's begin until it acknowledged something under its next leader
  * @param healthyMs from the fault's begin until all replicas had caught up again
  * @param firstValue of the values sent from the trial's start on, inclusive
  * @param endValue exclusive
@@ -18,19 +18,28 @@ record TrialResult(
         int trial,
         int broker,
         Map<Integer, Long> gapMsByPartition,
-        long backMs,
+        List<Long> pausesMs,
         long healthyMs,
         long firstValue,
         long endValue) {
 
     TrialResult {
         gapMsByPartition = Map.copyOf(gapMsByPartition);
+        pausesMs = List.copyOf(pausesMs);
     }
 
     /** All gaps of some trials, the shortest first. */
     static List<Long> gapsMs(List<TrialResult> trials) {
         return trials.stream()
                 .flatMap(trial -> trial.gapMsByPartition().values().stream())
+                .sorted()
+                .toList();
+    }
+
+    /** All pauses of some trials, the shortest first. */
+    static List<Long> pausesMs(List<TrialResult> trials) {
+        return trials.stream()
+                .flatMap(trial -> trial.pausesMs().stream())
                 .sorted()
                 .toList();
     }

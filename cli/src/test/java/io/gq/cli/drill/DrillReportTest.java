@@ -18,8 +18,8 @@ class DrillReportTest {
     private final DrillJournal journal = new DrillJournal(2);
     private final Map<Integer, List<Row>> rows = new HashMap<>(Map.of(0, new ArrayList<>(), 1, new ArrayList<>()));
     private final List<TrialResult> trials = List.of(
-            new TrialResult(1, 3, Map.of(0, 700L), 650, 9000, 0, 10),
-            new TrialResult(2, 1, Map.of(0, 400L, 1, 900L), 820, 9000, 10, 20));
+            new TrialResult(1, 3, Map.of(0, 700L), List.of(650L), 9000, 0, 10),
+            new TrialResult(2, 1, Map.of(0, 400L, 1, 900L), List.of(310L, 820L), 9000, 10, 20));
 
     @BeforeEach
     void twentyRecords() {
@@ -35,7 +35,7 @@ class DrillReportTest {
 
         assertThat(report.json())
                 .isEqualTo("{\"mode\":\"kill\",\"trials\":2,\"gap_ms_p50\":700,\"gap_ms_max\":900,\"acked\":20,"
-                        + "\"lost\":0,\"duplicated\":0,\"reordered\":0}");
+                        + "\"lost\":0,\"duplicated\":0,\"reordered\":0,\"pause_ms_p50\":650,\"pause_ms_max\":820}");
         assertThat(report.verdict().clean()).isTrue();
     }
 
@@ -58,13 +58,13 @@ class DrillReportTest {
 
         assertThat(text.lines().filter(line -> line.startsWith("1 ")))
                 .singleElement()
-                .satisfies(line -> assertThat(line).matches("1 +node 3 +700 ms +700 ms +650 ms +10 +0 +0 +0"));
+                .satisfies(line -> assertThat(line).matches("1 +node 3 +650 ms +650 ms +700 ms +700 ms +10 +0 +0 +0"));
         assertThat(text.lines().filter(line -> line.startsWith("2 ")))
                 .singleElement()
-                .satisfies(line -> assertThat(line).matches("2 +node 1 +400 ms +900 ms +820 ms +10 +1 +0 +0"));
+                .satisfies(line -> assertThat(line).matches("2 +node 1 +310 ms +820 ms +400 ms +900 ms +10 +1 +0 +0"));
         assertThat(text.lines().filter(line -> line.startsWith("all")))
                 .singleElement()
-                .satisfies(line -> assertThat(line).matches("all +700 ms +900 ms +820 ms +20 +1 +0 +0"));
+                .satisfies(line -> assertThat(line).matches("all +650 ms +820 ms +700 ms +900 ms +20 +1 +0 +0"));
     }
 
     @Test

@@ -64,8 +64,15 @@ class DrillTest {
                 .filter(line -> line.startsWith("all"))
                 .findFirst()
                 .orElseThrow()
-                .split(" +", -1)[5]);
-        assertThat(back).as("all back").isBetween(400L, 4_000L);
+                .split(" +", -1)[3]);
+        assertThat(back).as("the longest pause").isBetween(400L, 4_000L);
+    }
+
+    @Test
+    void shouldWriteToEachAffectedPartitionWithoutWaitingForItsTurn() throws Exception {
+        drill(1).run();
+
+        assertThat(target.sentOutOfTurn).containsExactly(0);
     }
 
     @Test
@@ -104,6 +111,7 @@ class DrillTest {
         private final Map<Integer, Long> goneSinceNanos = new HashMap<>();
         volatile Duration silence = Duration.ZERO;
         volatile boolean losesItsThird;
+        final List<Integer> sentOutOfTurn = new ArrayList<>();
         int started;
 
         MadeUp() {
@@ -166,6 +174,9 @@ class DrillTest {
             return new Sender() {
                 @Override
                 public void send(int partition, byte[] value, Answer answer) {
+                    if (!Thread.currentThread().getName().equals("drill-load")) {
+                        sentOutOfTurn.add(partition);
+                    }
                     if (silent(partition + 1)) {
                         answer.refused();
                     } else {

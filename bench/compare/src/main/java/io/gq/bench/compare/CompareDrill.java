@@ -114,7 +114,7 @@ public final class CompareDrill implements Callable<Integer> {
             defaultValue = "table",
             description =
                     "json: a line for each of the two, {cluster, mode, trials, gap_ms_p50, gap_ms_max, acked, lost, "
-                            + "duplicated, reordered}.")
+                            + "duplicated, reordered, pause_ms_p50, pause_ms_max}.")
     Output output = Output.TABLE;
 
     public static void main(String[] args) {
