@@ -11,6 +11,8 @@ enum FaultKind {
     KILL("kill", 2, 6, "SIGKILL of a broker, mostly a leader; started again"),
     KILL_ALL("kill-all", 1, 4, "SIGKILL of all brokers within milliseconds; started again", true),
     PAUSE("pause", 3, 10, "SIGSTOP of a broker, mostly a leader; SIGCONT"),
+    PAUSE_ALL("pause-all", 5, 10, "SIGSTOP of all brokers, as on a stalled host; SIGCONT", true),
+    STARVE("starve", 8, 15, "one broker or all are limited to 0.1 to 0.2 cores", true, Need.CPU),
     PARTITION("partition", 4, 12, "one broker and the others do not hear each other; clients reach all", Need.NETWORK),
     PARTITION_ONE_WAY(
             "partition-one-way", 4, 12, "what one broker sends, or what is sent to it, is lost", Need.NETWORK),

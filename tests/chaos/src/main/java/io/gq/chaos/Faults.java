@@ -41,7 +41,9 @@ final class Faults {
         return switch (kind) {
             case KILL -> new KillFault(testbed, victims);
             case KILL_ALL -> new KillAllFault(testbed, victims);
-            case PAUSE -> new PauseFault(testbed, victims);
+            case PAUSE -> new PauseFault(testbed, victims, false);
+            case PAUSE_ALL -> new PauseFault(testbed, victims, true);
+            case STARVE -> new StarvationFault(testbed, victims);
             case PARTITION -> LinkFault.partition(testbed, victims);
             case PARTITION_ONE_WAY -> LinkFault.oneWay(testbed, victims);
             case ISOLATE_LEADER -> LinkFault.isolatedLeader(testbed, victims);

@@ -73,6 +73,8 @@ final class Matrix {
                         "processes-files",
                         "kill",
                         "pause",
+                        "pause-all",
+                        "starve",
                         "kill-all",
                         "pause-kill",
                         "power-loss-all",

@@ -8,6 +8,8 @@ enum Need {
     DISK,
     /** A file system that can lose what was not synced. */
     POWER,
+    /** Control groups that limit the CPU of a process. */
+    CPU,
     /** A library between the broker and the system. */
     SHIM
 }

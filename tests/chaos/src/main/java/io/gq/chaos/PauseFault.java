@@ -3,23 +3,25 @@ package io.gq.chaos;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** SIGSTOP of one broker: it answers nothing, and its connections stay open. */
+/** SIGSTOP of one broker or all: they answer nothing, and their connections stay open. */
 final class PauseFault implements Fault {
 
     private final Testbed testbed;
     private final Victims victims;
+    private final boolean all;
     private List<Integer> paused = List.of();
 
-    PauseFault(Testbed testbed, Victims victims) {
+    PauseFault(Testbed testbed, Victims victims, boolean all) {
         this.testbed = testbed;
         this.victims = victims;
+        this.all = all;
     }
 
     @Override
     public String inject(RandomGenerator random) throws NotInjectedException {
-        paused = List.of(victims.take(random));
+        paused = all ? victims.takeAll() : List.of(victims.take(random));
         paused.forEach(node -> testbed.broker(node).pause());
-        return "broker " + paused.get(0);
+        return all ? "all brokers" : "broker " + paused.get(0);
     }
 
     @Override

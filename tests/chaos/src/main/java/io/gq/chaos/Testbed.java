@@ -100,6 +100,7 @@ final class Testbed implements AutoCloseable {
             }
             attempt(Need.DISK, "no file systems in files", this::makeDisks);
             attempt(Need.SHIM, "no library between broker and system", this::makeShims);
+            attempt(Need.CPU, "no control groups", () -> new CpuLimit(0, 1).close());
             attempt(Need.POWER, "no way to stop a file system", () -> poweroff = NativeTools.poweroff(dir));
             if (disks.isEmpty()) {
                 missing.put(Need.POWER, String.valueOf(missing.get(Need.DISK)));
