@@ -303,6 +303,24 @@ tests:
       - {series: 'gq_disk_sync_seconds_bucket{job="gq", node="1", le="+Inf"}', values: '0+1000x60'}
     alert_rule_test: [{alertname: GqSlowDisk, eval_time: 1h, exp_alerts: []}]
 
+  - name: GqCpuStarved fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_cpu_wait_ratio{job="gq", node="1"}', values: '0.6x60'}
+    alert_rule_test:
+      - alertname: GqCpuStarved
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 waits for a processor more than a quarter of the time."
+              runbook: docs/operate/troubleshooting.md#a-broker-lacks-cpu
+  - name: GqCpuStarved does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_cpu_wait_ratio{job="gq", node="1"}', values: '0.05x55 0.6x5'}
+    alert_rule_test: [{alertname: GqCpuStarved, eval_time: 1h, exp_alerts: []}]
+
   - name: GqSlowProduce fires
     interval: 1m
     input_series:

@@ -129,6 +129,14 @@ groups:
           summary: "The p99 sync time of broker {{ $labels.node }} exceeds 250 ms."
           runbook: docs/operate/troubleshooting.md#writes-are-slow
 
+      - alert: GqCpuStarved
+        expr: gq_cpu_wait_ratio > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.node }} waits for a processor more than a quarter of the time."
+          runbook: docs/operate/troubleshooting.md#a-broker-lacks-cpu
+
       - alert: GqSlowProduce
         expr: histogram_quantile(0.99, sum by (job, cluster, node, le) (rate(gq_produce_seconds_bucket[5m]))) > 0.5
         for: 10m

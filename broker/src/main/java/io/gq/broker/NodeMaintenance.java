@@ -3,6 +3,7 @@ package io.gq.broker;
 import io.gq.broker.admin.ClusterConfigService;
 import io.gq.broker.admin.ListenerProbe;
 import io.gq.broker.admin.SelfInspection;
+import io.gq.broker.metrics.CpuWait;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.peer.ConfigClient;
@@ -28,12 +29,15 @@ final class NodeMaintenance {
         config = new ClusterConfigService(
                 runtime.live(), new ConfigClient(storage::clusterIdIfAny, clients), this::brokers, executor);
 
+        CpuWait cpuWait = new CpuWait(runtime.threads()::loopWaitNanos, runtime.nanoClock(), runtime.scheduler());
+        cpuWait.register(runtime.metrics());
         inspection = new SelfInspection(
                 runtime.live(),
                 runtime.clock(),
                 storage.guard(),
                 state.hosted(),
                 storage::distrusted,
+                cpuWait::percent,
                 new ListenerProbe(this::others, state.peers(), executor),
                 executor);
     }

@@ -68,7 +68,8 @@ public record BrokerMaintenance(
                 report.getCorruptReplicasList(),
                 report.getTieringFailedCount() == 0
                         ? null
-                        : new Inspection.TieringFailure(report.getTieringFailedList(), report.getTieringFailure()));
+                        : new Inspection.TieringFailure(report.getTieringFailedList(), report.getTieringFailure()),
+                report.getCpuWaitPercent());
     }
 
     @Override

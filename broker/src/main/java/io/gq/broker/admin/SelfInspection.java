@@ -25,6 +25,7 @@ public record SelfInspection(
         DiskGuard disk,
         HostedPartitions hosted,
         IntSupplier distrusted,
+        IntSupplier cpuWaitPercent,
         ListenerProbe probe,
         Executor executor) {
 
@@ -54,6 +55,7 @@ public record SelfInspection(
                         .filter(replica -> !replica.serving())
                         .count())
                 .setReplicasDistrusted(distrusted.getAsInt())
+                .setCpuWaitPercent(cpuWaitPercent.getAsInt())
                 .addAllCorruptReplicas(hosted.corrupt().stream()
                         .map(TopicPartition::toString)
                         .sorted()

@@ -55,6 +55,7 @@ public final class RuntimeThreads implements NodeThreads {
     private final ExecutorService audit;
     private final ExecutorService passwords;
     private final SystemIoThreads raftIo;
+    private final RunQueueDelay loopDelay = new RunQueueDelay();
 
     /**
      * @param cores processors to plan for
@@ -81,6 +82,7 @@ public final class RuntimeThreads implements NodeThreads {
         serving = Executors.newFixedThreadPool(callThreads, prompt("gq-serving"));
         raftIo = new SystemIoThreads(
                 Math.max(1, Math.min(RAFT_IO_THREADS_MAX, cores / 2)), RuntimeThreads::prompt, RuntimeThreads::named);
+        raftIo.loops().forEach(loop -> loop.execute(loopDelay::addCurrentThread));
         calls = Executors.newCachedThreadPool(named("gq-calls"));
         transfers = Executors.newCachedThreadPool(patient("gq-transfers"));
         candidates = idling(CANDIDATE_THREADS, prompt("gq-candidates"));
@@ -235,6 +237,11 @@ public final class RuntimeThreads implements NodeThreads {
     @Override
     public Executor rounds() {
         return raftIo::inRound;
+    }
+
+    @Override
+    public long loopWaitNanos() {
+        return loopDelay.averageNanos();
     }
 
     @Override

@@ -135,7 +135,8 @@ final class ClientSurvey {
                                 failed.node(), failed.listener(), failed.address(), failed.cause()))
                         .toList(),
                 report.corruptReplicas(),
-                tiering == null ? null : new Inspection.TieringFailure(tiering.partitions(), tiering.cause()));
+                tiering == null ? null : new Inspection.TieringFailure(tiering.partitions(), tiering.cause()),
+                report.cpuWaitPercent());
     }
 
     /** Before 0.3.0, a full disk shows only in the status of a replica. */

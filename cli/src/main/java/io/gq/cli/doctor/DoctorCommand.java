@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Check the cluster and explain how to fix each problem.",
-            "Checks addresses, quorum, replicas, racks, disks, tiered storage, clocks, file limits, versions, settings and security."
+            "Checks addresses, quorum, replicas, racks, disks, tiered storage, clocks, CPU, file limits, versions, settings and security."
                     + " It changes nothing, and also works without a quorum. Exits with 10 if it finds an error."
         })
 @CommandHelp(

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param unreachable the listeners of other brokers to which it could not connect
  * @param corruptReplicas the partitions whose replica on it was found corrupt, and is not being rebuilt yet
  * @param tiering null if none of the partitions that it leads fails to use the object store
+ * @param cpuWaitPercent the share of the last minute in which its event loops waited for a processor, or 0 if unknown
  */
 public record BrokerInspection(
         int node,
@@ -32,11 +33,38 @@ public record BrokerInspection(
         int replicasDistrusted,
         List<FailedConnection> unreachable,
         List<String> corruptReplicas,
-        @Nullable TieringFailure tiering) {
+        @Nullable TieringFailure tiering,
+        int cpuWaitPercent) {
 
     public BrokerInspection {
         unreachable = List.copyOf(unreachable);
         corruptReplicas = List.copyOf(corruptReplicas);
+    }
+
+    /** Creates a report without a wait for processors. */
+    public BrokerInspection(
+            int node,
+            ClockOffset clock,
+            Disk disk,
+            long filesOpen,
+            long filesMax,
+            int replicasRebuilding,
+            int replicasDistrusted,
+            List<FailedConnection> unreachable,
+            List<String> corruptReplicas,
+            @Nullable TieringFailure tiering) {
+        this(
+                node,
+                clock,
+                disk,
+                filesOpen,
+                filesMax,
+                replicasRebuilding,
+                replicasDistrusted,
+                unreachable,
+                corruptReplicas,
+                tiering,
+                0);
     }
 
     /** Creates a report without a failure of tiered storage. */
@@ -137,6 +165,7 @@ public record BrokerInspection(
                 response.getTieringFailedCount() == 0
                         ? null
                         : new TieringFailure(
-                                List.copyOf(response.getTieringFailedList()), response.getTieringFailure()));
+                                List.copyOf(response.getTieringFailedList()), response.getTieringFailure()),
+                response.getCpuWaitPercent());
     }
 }

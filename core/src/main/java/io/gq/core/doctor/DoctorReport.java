@@ -25,6 +25,7 @@ public record DoctorReport(List<Check> checks) {
                 new Check("disks", MachineChecks.disks(survey)),
                 new Check("tiering", TieringCheck.tiering(survey)),
                 new Check("clocks", MachineChecks.clocks(survey)),
+                new Check("cpu", MachineChecks.cpu(survey)),
                 new Check("files", MachineChecks.files(survey)),
                 new Check("versions", ConsistencyChecks.versions(survey)),
                 new Check("settings", ConsistencyChecks.settings(survey)),

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param unreachable the listeners of other brokers to which it could not connect
  * @param corruptReplicas the partitions whose replica on it was found corrupt, and is not being rebuilt yet
  * @param tiering null if none of the partitions that it leads fails to use the object store
+ * @param cpuWaitPercent the share of the last minute in which its event loops waited for a processor, or 0 if unknown
  */
 public record Inspection(
         int node,
@@ -21,7 +22,34 @@ public record Inspection(
         int replicasDistrusted,
         List<FailedConnection> unreachable,
         List<String> corruptReplicas,
-        @Nullable TieringFailure tiering) {
+        @Nullable TieringFailure tiering,
+        int cpuWaitPercent) {
+
+    /** Creates a report without a wait for processors. */
+    public Inspection(
+            int node,
+            ClockOffset clock,
+            Disk disk,
+            long filesOpen,
+            long filesMax,
+            int replicasRebuilding,
+            int replicasDistrusted,
+            List<FailedConnection> unreachable,
+            List<String> corruptReplicas,
+            @Nullable TieringFailure tiering) {
+        this(
+                node,
+                clock,
+                disk,
+                filesOpen,
+                filesMax,
+                replicasRebuilding,
+                replicasDistrusted,
+                unreachable,
+                corruptReplicas,
+                tiering,
+                0);
+    }
 
     /** How far the broker's wall clock is ahead of the observer's, give or take {@code uncertaintyMs}. */
     public record ClockOffset(long aheadMs, long uncertaintyMs) {
@@ -57,6 +85,7 @@ public record Inspection(
                 replicasDistrusted,
                 unreachable,
                 corruptReplicas,
-                tiering);
+                tiering,
+                cpuWaitPercent);
     }
 }

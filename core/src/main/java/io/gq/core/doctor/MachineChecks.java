@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Checks the clocks, disks and file limits of the brokers' machines. */
+/** Checks the clocks, disks, processors and file limits of the brokers' machines. */
 final class MachineChecks {
 
     private static final long SKEW_WARNING_MS = 1_000;
@@ -14,6 +14,7 @@ final class MachineChecks {
     private static final long SKEW_ERROR_MS = 300_000;
 
     private static final int DISK_FREE_PERCENT_MIN = 10;
+    private static final int CPU_WAIT_PERCENT_MAX = 25;
     private static final int FILES_USED_PERCENT_MAX = 80;
     /** Enough for the default server.connections_max, plus segments. */
     private static final long FILES_MIN = 16_384;
@@ -88,6 +89,20 @@ final class MachineChecks {
         survey.fullDisks()
                 .forEach(node -> findings.add(Finding.error("The disk of broker " + node + " is full.", FREE_SPACE)));
         findings.addAll(survey.missingReports("the free space"));
+        return findings;
+    }
+
+    static List<Finding> cpu(Survey survey) {
+        List<Finding> findings = new ArrayList<>();
+        survey.inspected().forEach((node, report) -> {
+            if (report.cpuWaitPercent() > CPU_WAIT_PERCENT_MAX) {
+                findings.add(Finding.warning(
+                        "Broker %d lacks CPU: it waited for a processor for %d %% of the last minute."
+                                .formatted(node, report.cpuWaitPercent()),
+                        "Raise its CPU limit, move other processes off its machine, or add brokers."));
+            }
+        });
+        findings.addAll(survey.missingReports("the CPU"));
         return findings;
     }
 

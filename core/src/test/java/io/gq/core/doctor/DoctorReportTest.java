@@ -37,7 +37,7 @@ class DoctorReportTest {
     @Test
     void shouldFindNothingInAHealthyCluster() {
         assertThat(report().checks())
-                .hasSize(11)
+                .hasSize(12)
                 .allMatch(check -> check.findings().isEmpty());
         assertThat(report().status()).isEqualTo(Finding.Severity.OK);
     }
@@ -87,6 +87,12 @@ class DoctorReportTest {
         assertFinds("disks", "error", "is full");
         third.disk = new Disk("UNWRITABLE", 50 * GB, 100 * GB, GB, "xfs");
         assertFinds("disks", "error", "not writable");
+    }
+
+    @Test
+    void shouldFindALackOfCpu() {
+        third.cpuWaitPercent = 60;
+        assertFinds("cpu", "warning", "Broker 3 lacks CPU: it waited for a processor for 60 % of the last minute.");
     }
 
     @Test
@@ -213,7 +219,8 @@ class DoctorReportTest {
                                 node.repairs,
                                 node.unreachable,
                                 List.of(),
-                                node == third ? tiering : null));
+                                node == third ? tiering : null,
+                                node.cpuWaitPercent));
                 settings.put(
                         node.id,
                         List.of(
@@ -252,6 +259,7 @@ class DoctorReportTest {
         ClockOffset clock = new ClockOffset(0, 1);
         Disk disk = new Disk("OK", 50 * GB, 100 * GB, GB, "ext4");
         long filesMax = 65_536;
+        int cpuWaitPercent = 25;
         int repairs;
         List<Inspection.FailedConnection> unreachable = List.of();
 

@@ -21,6 +21,7 @@ const CHECKS = {
   racks: ['No majority depends on one rack, or no broker has a rack.', 'Show brokers', ['brokers']],
   disks: ['The disks are writable and have free space.', 'Show brokers', ['brokers']],
   clocks: ['The clocks of the brokers agree.', 'Show brokers', ['brokers']],
+  cpu: ['The brokers rarely wait for a processor.', 'Show brokers', ['brokers']],
   files: ['The brokers are well below their limit of open files.', 'Show brokers', ['brokers']],
   versions: ['All brokers run the same version, and no upgrade is pending.', 'Show brokers', ['brokers']],
   settings: ['The brokers agree on the settings that must match.', 'Show brokers', ['brokers']],
