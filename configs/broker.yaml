@@ -317,14 +317,14 @@ raft:
   # Lower bound of the random time after which a partition's follower starts an election if it receives nothing from the
   # leader. Leaders send heartbeats at half this interval.
   election_timeout_min: 2s
-  # Upper bound of the election timeout for partitions. After a longer pause of its process, a leader steps down unless it
-  # is the only voter.
+  # Upper bound of the election timeout for partitions. A leader steps down if no majority responds for this long. While
+  # the mesh sees a broker alive and its connection delivers anything, both timeouts extend to 15 times the lower bound.
   election_timeout_max: 4s
   # Lower bound of the election timeout for the controller.
   controller_election_timeout_min: 2s
-  # Upper bound of the election timeout for the controller, and the pause after which its leader steps down.
+  # Upper bound of the election timeout for the controller.
   controller_election_timeout_max: 4s
-  # Timeout of a Raft request between brokers.
+  # Timeout of a Raft request between brokers. A request for a vote waits longer while the voter is alive.
   request_timeout: 1s
   # Adding a replica is aborted if it makes no progress for this long.
   catch_up_timeout: 30s
@@ -365,14 +365,14 @@ mesh:
   # counts immediately.
   silence: 250ms
   # If beacons arrive irregularly, as on busy machines, the limit rises to twice the longest recent gap, up to this
-  # value.
+  # value. While either broker lacks CPU, the limit is five times this value.
   silence_max: 1s
-  # A broker whose pending disk writes make no progress for this long gives up leadership until they resume.
+  # A broker gives up leadership while one call to its disk has been outstanding for this long and no log makes progress.
   disk_stall: 1500ms
   # Delay between successive candidates in a failover. The most up-to-date replica goes first.
   election_stagger: 300ms
   # Maximum number of concurrent failover elections per broker.
-  elections_max: 64
+  elections_max: 128
 
 # Leader balancing returns leadership to each partition's preferred leader, which is its first replica.
 balance:

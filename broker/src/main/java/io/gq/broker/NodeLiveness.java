@@ -19,6 +19,7 @@ import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.time.ClockAgreement;
 import io.gq.proto.v1.HeartbeatRequest;
+import io.gq.raft.GroupHost;
 import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.HashMap;
@@ -76,11 +77,20 @@ final class NodeLiveness {
                 state.silence());
         disk = new OwnDisk(
                 () -> OwnDisk.waiting(host.rafts()),
+                host.diskCalls(),
                 runtime.config().mesh().diskStall(),
                 threads.meshScheduler(),
                 threads.calls(),
                 runtime.nanoClock());
         mesh = createMesh(threads);
+        runtime.metrics()
+                .counter(
+                        "gq_raft_vote_requests",
+                        "Requests for a vote or a pre-vote that this broker's replicas received",
+                        Map.of(),
+                        () -> host.rafts().stream()
+                                .mapToLong(GroupHost::voteRequests)
+                                .sum());
         time = new ClockAgreement(
                 runtime.clock(),
                 runtime.nanoClock(),
@@ -101,7 +111,6 @@ final class NodeLiveness {
                 (to, obituary) -> mesh.post(to, obituary),
                 state.leaders()::silent,
                 threads.elections(),
-                threads.candidates(),
                 threads.meshScheduler(),
                 runtime.nanoClock(),
                 new MeshMeters(runtime.metrics(), state.member()::mesh));
@@ -131,6 +140,7 @@ final class NodeLiveness {
         heartbeats.start();
         disk.start();
         mesh.start();
+        host.rafts().forEach(raft -> raft.judgeBrokersBy(mesh::health));
         followClock();
         runtime.scheduler().every(CLOCK_INTERVAL, this::followClock);
     }

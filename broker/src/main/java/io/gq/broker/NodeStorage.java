@@ -20,6 +20,7 @@ import io.gq.broker.schedules.FiringRouter;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.io.DiskCalls;
 import io.gq.core.io.GatedFiles;
 import io.gq.core.io.SyncGate;
 import io.gq.partition.leader.delay.DelayedDispatcher;
@@ -121,6 +122,8 @@ final class NodeStorage {
                 runtime.nanoClock(),
                 runtime.metrics().timer("gq_disk_sync", "Duration of the syncs of segments and Raft logs", Map.of()));
 
+        DiskCalls calls = new DiskCalls(runtime.nanoClock());
+
         StorageConfig storage = runtime.config().storage();
         long heapBytes = storage.tableHeapBytes(Runtime.getRuntime().maxMemory());
         TableMemory tableMemory = new TableMemory(heapBytes, TableMeters.cacheMisses(runtime.metrics()));
@@ -129,7 +132,8 @@ final class NodeStorage {
                 directory,
                 new NodeHost.Environment(
                         runtime.disk(),
-                        new GatedFiles(directory.files(), syncs),
+                        new GatedFiles(directory.files(), syncs, calls),
+                        calls,
                         state.clock(),
                         runtime.nanoClock(),
                         runtime.scheduler(),

@@ -1,6 +1,8 @@
 package io.gq.raft;
 
 import io.gq.core.GroupId;
+import io.gq.raft.log.GroupLog;
+import io.gq.raft.transport.PeerServer;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -28,13 +30,14 @@ import org.apache.ratis.server.impl.DirectAppends;
 import org.apache.ratis.server.impl.PooledDivision;
 import org.apache.ratis.server.impl.UnknownCandidates;
 import org.apache.ratis.server.impl.VotingRights;
+import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft server as its transport sees it: the one place through which every request of a peer comes in and every reply goes out (word of a
  * commit, which is no request, goes to {@link FollowerCommits}). Appends
  * pass the group's {@link AppendGate}, and notices to install a snapshot go through {@link
- * SnapshotNotice}. Requests of clients and administrators are refused: ours come from inside the process.
+ * SnapshotNotice}. No reply leaves before the term and vote that it reveals are durable. Requests of clients and administrators are refused: ours come from inside the process.
  */
 final class GatedServer implements InvocationHandler {
 
@@ -56,10 +59,10 @@ final class GatedServer implements InvocationHandler {
         this.leaderContacts = leaderContacts;
     }
 
-    static RaftServer of(RaftServer server, Groups groups, LeaderContacts leaderContacts) {
-        return (RaftServer) Proxy.newProxyInstance(
-                RaftServer.class.getClassLoader(),
-                new Class<?>[] {RaftServer.class},
+    static PeerServer of(RaftServer server, Groups groups, LeaderContacts leaderContacts) {
+        return (PeerServer) Proxy.newProxyInstance(
+                PeerServer.class.getClassLoader(),
+                new Class<?>[] {PeerServer.class},
                 new GatedServer(server, groups, leaderContacts));
     }
 
@@ -68,7 +71,12 @@ final class GatedServer implements InvocationHandler {
         Object first = arguments == null || arguments.length == 0 ? null : arguments[0];
         return switch (method.getName()) {
             case "appendEntriesAsync" -> append((AppendEntriesRequestProto) first);
-            case "requestVote" -> vote((RequestVoteRequestProto) first);
+            case "requestVoteAsync" -> vote((RequestVoteRequestProto) first);
+            case "requestVote" -> IOUtils.getFromFuture(vote((RequestVoteRequestProto) first), () -> "vote");
+            case "voteMayWait" ->
+                find((RaftRpcRequestProto) first)
+                        .filter(HostedGroup::voteMayWait)
+                        .isPresent();
             case "installSnapshot" -> installSnapshot((InstallSnapshotRequestProto) first);
             case "readIndexAsync" -> readIndex((ReadIndexRequestProto) first);
             case "startLeaderElection" -> startLeaderElection((StartLeaderElectionRequestProto) first);
@@ -100,15 +108,22 @@ final class GatedServer implements InvocationHandler {
         CompletableFuture<AppendEntriesReplyProto> direct = request.getEntriesCount() == 0
                 ? null
                 : hosted.gate().tryAppend(request, next -> DirectAppends.tryAsFollower(hosted.division(), next));
-        return direct != null
-                ? direct
-                : hosted.gate().append(committingWhatItHolds(request), committing -> append(hosted, committing));
+        if (direct != null) {
+            return direct; // the log stores no entry before its term
+        }
+        return hosted.gate().append(committingWhatItHolds(request), committing -> {
+            RaftServer.Division division = hosted.division();
+            return append(division, committing).thenCompose(reply -> afterVote(division, reply));
+        });
+    }
+
+    private static <T> CompletableFuture<T> afterVote(RaftServer.Division division, T reply) {
+        return ((GroupLog) division.getRaftLog()).voteStored().thenApply(stored -> reply);
     }
 
     /** A heartbeat waits for no disk: it is answered where it is read. */
-    private CompletableFuture<AppendEntriesReplyProto> append(HostedGroup group, AppendEntriesRequestProto request)
-            throws IOException {
-        RaftServer.Division division = group.division();
+    private CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
             return PooledDivision.inPlace(division, () -> server.appendEntriesAsync(request));
         }
@@ -135,14 +150,17 @@ final class GatedServer implements InvocationHandler {
                 : request.toBuilder().setLeaderCommit(commitMax).build();
     }
 
-    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-        Optional<HostedGroup> group = find(request.getServerRequest());
-        if (group.isEmpty()) {
-            return server.requestVote(request);
-        }
-        checkHistory(group.get(), request.getCandidateTerm());
-        group.get().gate().checkOpen();
-        RaftServer.Division division = group.get().division();
+    private CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request) throws IOException {
+        HostedGroup group = find(request.getServerRequest()).orElseThrow(() -> new IOException("group is not hosted"));
+        checkHistory(group, request.getCandidateTerm());
+        group.gate().checkOpen();
+        RaftServer.Division division = group.division();
+        RequestVoteReplyProto reply = vote(division, request);
+        return afterVote(division, reply);
+    }
+
+    private RequestVoteReplyProto vote(RaftServer.Division division, RequestVoteRequestProto request)
+            throws IOException {
         VotingRights.beforeVote(division);
         RequestVoteReplyProto granted = UnknownCandidates.tryVote(division, request);
         if (granted != null) {
@@ -183,9 +201,13 @@ final class GatedServer implements InvocationHandler {
             checkHistory(group.get(), request.getLeaderTerm());
             group.get().gate().checkOpen();
         }
-        return group.isPresent() && request.hasNotification()
+        InstallSnapshotReplyProto reply = group.isPresent() && request.hasNotification()
                 ? new SnapshotNotice(group.get(), server, request).answer()
                 : server.installSnapshot(request);
+        if (group.isPresent()) {
+            group.get().machine().awaitVote();
+        }
+        return reply;
     }
 
     /** See {@link VotingRights#endIfAbandoned}. */

@@ -4,6 +4,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.replication.BrokerHealth;
 import io.gq.core.replication.LogPosition;
 import java.util.Collection;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 
 /** A Raft server with its groups. Thread-safe, but only one thread at a time may open, close or delete a given group. */
 public interface GroupHost extends AutoCloseable {
@@ -28,6 +30,16 @@ public interface GroupHost extends AutoCloseable {
 
     /** Whether appends of the node may still come in here: one of its connections is open, or was not read to its end. */
     boolean hears(NodeId from);
+
+    /** How many requests for a vote or a pre-vote this server has received. */
+    long voteRequests();
+
+    /**
+     * From now on, groups keep their leaders and followers on a live broker, however slow those are.
+     *
+     * @param health is asked often, by any thread
+     */
+    void judgeBrokersBy(Function<NodeId, BrokerHealth> health);
 
     /** The node is there again after a silence: connections over which it owes answers are made anew. */
     void reconnect(NodeId to);

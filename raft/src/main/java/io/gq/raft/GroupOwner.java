@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.impl.ElectionWindow;
 import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,11 @@ final class GroupOwner implements MachineOwner {
     }
 
     @Override
+    public ElectionWindow elections() {
+        return groups.elections();
+    }
+
+    @Override
     public VotingRights.Origin origin() {
         return groups.origin(hosted().id());
     }
@@ -103,7 +109,7 @@ final class GroupOwner implements MachineOwner {
 
     @Override
     public void leadershipChanged() {
-        RaftEnvironment.run(environment.events(), this::tellLeadership);
+        groups.leadershipChanges().add(this);
     }
 
     @Override
@@ -111,7 +117,8 @@ final class GroupOwner implements MachineOwner {
         hosted().failReadRounds();
     }
 
-    private synchronized void tellLeadership() {
+    /** Takes no lock, because a group that is being reopened would delay the whole batch. */
+    void tellLeadership() {
         HostedGroup hosted = hosted();
         groups.get(hosted.id())
                 .filter(group -> group.hosted().equals(hosted))

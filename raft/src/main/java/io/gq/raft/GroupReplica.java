@@ -58,6 +58,12 @@ public interface GroupReplica extends ReplicatedGroup {
      */
     boolean startElection();
 
+    /** Runs a short step that may call {@link #startElection}. The elections of steps that are submitted together share their syncs. */
+    void executeElectionStep(Runnable step);
+
+    /** Whether this replica has applied a command within the period. */
+    boolean isWrittenWithin(Duration period);
+
     /**
      * For a group from {@link GroupHost#found}: completes once its creation is durable, with whether it has voted for the first founder.
      * What is chained to it must be short.

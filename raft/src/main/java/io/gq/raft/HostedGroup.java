@@ -117,19 +117,24 @@ final class HostedGroup implements AppendGate.Log {
     }
 
     /**
-     * Whether an append could block its thread. One that starts a term syncs the vote, and one that ends a leadership fails its proposals
-     * first. During a copy, a snapshot notice holds the group's monitor while it syncs the members.
+     * Whether an append could block its thread. One that starts a term may sync the vote, and one that ends a leadership fails its
+     * proposals first. During a copy, a snapshot notice holds the group's monitor while it syncs the members.
      */
     boolean appendMayWait(long leaderTerm) {
         try {
             gate.checkOpen();
             DivisionInfo info = division().getInfo();
-            return leaderTerm > info.getCurrentTerm()
-                    || !info.isFollower()
+            return (leaderTerm > info.getCurrentTerm() && machine.logFiles().votesWait())
+                    || info.isLeader()
                     || machine.copy().running();
         } catch (IOException e) {
             return false; // it will be rejected
         }
+    }
+
+    /** The same for a vote or a candidacy. */
+    boolean voteMayWait() {
+        return appendMayWait(Long.MAX_VALUE);
     }
 
     /** Held by who answers a notice to install a snapshot, and while the group is renewed. */

@@ -4,6 +4,7 @@ import io.gq.raft.transport.IoThreads;
 import io.gq.raft.wal.GroupLogFiles;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.impl.ElectionWindow;
 import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 
@@ -12,6 +13,8 @@ interface MachineOwner {
 
     /** The threads on which the group runs. */
     IoThreads io();
+
+    ElectionWindow elections();
 
     VotingRights.Origin origin();
 

@@ -5,6 +5,7 @@ import io.gq.core.PeerId;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.StateMachine;
+import io.gq.core.time.Batches;
 import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.transport.PeerTls;
@@ -33,6 +34,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.DivisionStart;
+import org.apache.ratis.server.impl.ElectionWindow;
 import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.storage.GroupStorage;
 import org.apache.ratis.util.LifeCycle;
@@ -58,6 +60,8 @@ final class OpenGroups {
     private final WriteAheadLog wal;
     private final RaftServer server;
     private final Map<GroupId, RatisGroup> groups = new ConcurrentHashMap<>();
+    private final ElectionWindow elections = new ElectionWindow();
+    private final Batches<GroupOwner> leadershipChanges;
 
     /** Closing the server waits for the groups that are starting. */
     private final ReadWriteLock starting = new ReentrantReadWriteLock();
@@ -81,6 +85,9 @@ final class OpenGroups {
         this.io = io;
         this.files = files;
         this.wal = wal;
+        this.leadershipChanges = new Batches<>(
+                task -> RaftEnvironment.run(io::afterRound, () -> RaftEnvironment.run(environment.events(), task)),
+                owners -> owners.forEach(GroupOwner::tellLeadership));
         RaftProperties properties = config.properties();
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, PeerRpcType.class.getName());
         RaftServerConfigKeys.setStorageDir(properties, List.of(NO_GROUPS));
@@ -103,7 +110,8 @@ final class OpenGroups {
                 of.tls().map(RaftTls::contexts).orElse(PeerTls.NONE),
                 io,
                 config.requestTimeout(),
-                PeerTransport.SILENCE_MAX);
+                PeerTransport.SILENCE_MAX,
+                config.electionTimeoutMin());
     }
 
     /** Without the gate before it. */
@@ -117,6 +125,15 @@ final class OpenGroups {
 
     WriteAheadLog wal() {
         return wal;
+    }
+
+    ElectionWindow elections() {
+        return elections;
+    }
+
+    /** The groups whose change of leadership the listener has yet to hear of. */
+    Batches<GroupOwner> leadershipChanges() {
+        return leadershipChanges;
     }
 
     Optional<RatisGroup> get(GroupId group) {

@@ -19,7 +19,7 @@ import org.apache.ratis.util.TimeDuration;
  *     {@code electionTimeoutMax}; heartbeats are sent at half of it
  * @param firstElectionTimeoutMin the same for a replica that has not known a leader since it was opened; small, so that a new group
  *     elects at once. A leader that a candidate has deposed without its vote waits for {@code firstElectionTimeoutMax}
- * @param requestTimeout how long a vote or an append may take before it is sent again
+ * @param requestTimeout how long a call to a peer may take; a vote gets longer while the voter is alive
  * @param entryBytesMax command and payload of one entry together
  * @param segmentBytes size of a file of the Raft log (headers, and payload of small entries). Payload can leave the disk only when the file that holds its
  *     header was purged, so this is small
@@ -58,6 +58,7 @@ public record RaftConfig(
         Duration commitDelay,
         int writeAheadFileBytes) {
 
+    private static final Duration NEVER = Duration.ofDays(10_000);
     private static final int ENTRY_MARGIN_BYTES = 64 << 10;
     private static final int STANDARD_ENTRY_BYTES = BatchLimit.STANDARD.entryBytesMax();
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
@@ -185,7 +186,7 @@ public record RaftConfig(
         log(p);
 
         // After a longer pause (a stopped process, a frozen container) Ratis closes the server for good: it never is.
-        RaftServerConfigKeys.setCloseThreshold(p, time(Duration.ofDays(10_000)));
+        RaftServerConfigKeys.setCloseThreshold(p, time(NEVER));
         RaftServerConfigKeys.setStagingTimeout(p, time(stagingTimeout));
         RaftServerConfigKeys.setStagingCatchupGap(p, stagingGapEntries);
         // Neither fetches nor read barriers pass through Ratis' read requests; see ReadRounds.
@@ -200,9 +201,8 @@ public record RaftConfig(
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, time(firstElectionTimeoutMax));
         RaftServerConfigKeys.Rpc.setRequestTimeout(p, time(requestTimeout));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(p, time(Duration.ofSeconds(10)));
-        // The pause of the process after which its leaders step down, since the followers have then started an
-        // election.
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, time(electionTimeoutMax));
+        // The followers may have been paused as well. If not, their first response deposes the leader.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, time(NEVER));
         RaftServerConfigKeys.LeaderElection.setPreVote(p, true);
     }
 

@@ -7,6 +7,7 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.BrokerHealth;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -196,14 +198,31 @@ public final class RaftHost implements GroupHost {
 
     @Override
     public boolean hears(NodeId from) {
-        return server().getServerRpc() instanceof PeerTransport transport && transport.hears(from);
+        return transport().hears(from);
+    }
+
+    @Override
+    public long voteRequests() {
+        return transport().voteRequests();
+    }
+
+    private PeerTransport transport() {
+        return (PeerTransport) server().getServerRpc();
+    }
+
+    @Override
+    public void judgeBrokersBy(Function<NodeId, BrokerHealth> health) {
+        // A starting broker votes for the controller before it joins the mesh.
+        boolean votesEarly = node.kind() == RaftHostKind.CONTROLLER;
+        transport()
+                .support()
+                .judgeBy(health.andThen(
+                        verdict -> votesEarly && verdict == BrokerHealth.DEAD ? BrokerHealth.UNKNOWN : verdict));
     }
 
     @Override
     public void reconnect(NodeId to) {
-        if (server().getServerRpc() instanceof PeerTransport transport) {
-            transport.reconnect(to);
-        }
+        transport().reconnect(to);
     }
 
     @Override
@@ -299,7 +318,7 @@ public final class RaftHost implements GroupHost {
     private RatisGroup start(GroupId group, StateMachineFactory factory, Preparation preparation) {
         try {
             HostedGroup hosted = recover(group, preparation.run(), factory);
-            RatisGroup opened = new RatisGroup(hosted, server(), node.kind(), environment.scheduler());
+            RatisGroup opened = new RatisGroup(hosted, server(), node.kind(), groups.io(), environment.scheduler());
             groups.put(opened);
             try {
                 groups.add(hosted);

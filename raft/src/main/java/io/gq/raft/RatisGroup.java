@@ -14,6 +14,7 @@ import io.gq.core.time.Scheduler;
 import io.gq.raft.disk.SnapshotConfiguration;
 import io.gq.raft.leader.Admission;
 import io.gq.raft.leader.CopyThrottle;
+import io.gq.raft.transport.IoThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -55,6 +56,7 @@ public final class RatisGroup implements GroupReplica {
 
     private final HostedGroup hosted;
     private final RaftServer server;
+    private final IoThreads io;
     private final Scheduler scheduler;
     // Of this process alone: Ratis answers a request it has seen before from memory.
     private final ClientId clientId = ClientId.randomId();
@@ -63,9 +65,10 @@ public final class RatisGroup implements GroupReplica {
     private final ReplicaView view;
     private volatile boolean firstTermAllowed;
 
-    RatisGroup(HostedGroup hosted, RaftServer server, RaftHostKind kind, Scheduler scheduler) {
+    RatisGroup(HostedGroup hosted, RaftServer server, RaftHostKind kind, IoThreads io, Scheduler scheduler) {
         this.hosted = hosted;
         this.server = server;
+        this.io = io;
         this.scheduler = scheduler;
         this.membership = new MembershipChanges(hosted, server, kind, clientId, callIds::incrementAndGet);
         this.view = new ReplicaView(hosted, server.getId());
@@ -226,6 +229,20 @@ public final class RatisGroup implements GroupReplica {
         return hosted.division().getRaftConf().getCurrentPeers().stream()
                 .filter(peer -> PeerId.parse(peer.getId().toString()).node().equals(node))
                 .findFirst();
+    }
+
+    @Override
+    public void executeElectionStep(Runnable step) {
+        if (hosted.voteMayWait()) {
+            io.votes().execute(step);
+        } else {
+            io.loop(0).execute(() -> io.inRound(step)); // the loop of the connections that carry votes
+        }
+    }
+
+    @Override
+    public boolean isWrittenWithin(Duration period) {
+        return hosted.machine().isWrittenWithin(period);
     }
 
     @Override

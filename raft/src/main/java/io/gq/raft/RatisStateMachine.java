@@ -19,6 +19,7 @@ import io.gq.raft.wal.LogWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Objects;
@@ -87,6 +88,8 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     private volatile LogPosition applied;
     private final AtomicReference<LogPosition> checkpointed;
     private volatile boolean broken;
+    private volatile boolean written;
+    private volatile long writtenNanos;
 
     private long ledTerm = -1;
 
@@ -169,7 +172,8 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     public void initialize(RaftServer server, RaftGroupId id, RaftStorage storage) throws IOException {
         super.initialize(server, id, storage);
         RaftServer.Division initialized = server.getDivision(id);
-        PooledDivision.install(initialized, this, owner.origin(), owner.io(), environment.scheduler());
+        PooledDivision.install(
+                initialized, this, owner.origin(), owner.io(), owner.elections(), environment.scheduler());
         GroupLogFiles files = owner.openLogFiles(recovered.vote(), data::syncJournaled);
         logFiles = files;
         firstVote = owner.create(files).thenApply(durable -> recovered.vote().getTerm() == 1);
@@ -249,6 +253,25 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         }
     }
 
+    /** Available once the group's gate has opened. */
+    GroupLogFiles logFiles() {
+        return Objects.requireNonNull(logFiles);
+    }
+
+    /** Blocks until {@link GroupLogFiles#voteStored}. */
+    void awaitVote() throws IOException {
+        try {
+            logFiles().voteStored().join();
+        } catch (CompletionException e) {
+            throw new IOException("cannot store the vote", e.getCause());
+        }
+    }
+
+    /** Whether an entry with a command was applied within the period. */
+    boolean isWrittenWithin(Duration period) {
+        return written && environment.nanoClock().getAsLong() - writtenNanos <= period.toNanos();
+    }
+
     /** See {@link RatisGroup#firstVote}. */
     CompletableFuture<Boolean> firstVote() {
         return firstVote;
@@ -306,6 +329,8 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
                 logged.getIndex(),
                 logged.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
         LogPosition position = entry.position();
+        writtenNanos = environment.nanoClock().getAsLong();
+        written = true;
         Outcome outcome = advance(position, () -> machine.apply(entry));
         if (outcome != null) {
             proposals.applied(position, outcome);
@@ -445,7 +470,8 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
 
     /** A new group's directory is not durable until its files are synced, and the write-ahead log cannot restore a snapshot's members. */
     private void beforeInstall(LogEntryProto configuration) throws IOException {
-        Objects.requireNonNull(logFiles).sync();
+        logFiles().sync();
+        awaitVote();
         members.beforeInstall(configuration);
     }
 

@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.ratis.server.impl.JvmPause;
 import org.apache.ratis.server.impl.LateWin;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Tag;
@@ -59,32 +58,6 @@ final class ForcedElectionTest {
             assertThat(two.last().term()).isEqualTo(two.term());
             assertThat(cluster.host(2).raft.lastAppendNanos(new NodeId(1))).isPresent();
             assertThat(cluster.host(2).raft.lastAppendNanos(new NodeId(3))).isEmpty();
-        }
-    }
-
-    @Test
-    void shouldKeepLeadingAfterAPauseAsTheOnlyVoter() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, PATIENT, 1)) {
-            GroupId group = cluster.create();
-            TestCluster.Host host = cluster.lead(group, 1);
-            Leadership before = host.group(group).leadership();
-
-            JvmPause.report(host.raft.hosted(group).orElseThrow().division());
-
-            // The leader handles its events in order, so a step-down would precede this commit.
-            assertThat(host.propose(group, "a").accepted()).isTrue();
-            assertThat(host.group(group).leadership()).isEqualTo(before);
-        }
-    }
-
-    @Test
-    void shouldStepDownAfterAPauseIfOthersCanLead() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, PATIENT, 3)) {
-            GroupId group = ledByOne(cluster);
-
-            JvmPause.report(cluster.host(1).raft.hosted(group).orElseThrow().division());
-
-            await().until(() -> !cluster.host(1).leadsReady(group));
         }
     }
 

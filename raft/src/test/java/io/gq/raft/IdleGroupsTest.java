@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.replication.BrokerHealth;
 import io.gq.core.replication.Leadership;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group without traffic sends no heartbeats, and still notices every failure without help from the broker. */
+/** A group without traffic sends no heartbeats, and still notices every failure although the mesh sees all brokers alive. */
 @Tag("slow")
 final class IdleGroupsTest {
     /** Longer than the longest election timeout. */
@@ -31,6 +33,7 @@ final class IdleGroupsTest {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         cluster = new TestCluster(directory, 3);
+        cluster.hosts.values().forEach(host -> host.raft.judgeBrokersBy(node -> BrokerHealth.ALIVE));
         group = cluster.create();
         cluster.lead(group, 1);
         cluster.write(group, "a");
@@ -87,6 +90,55 @@ final class IdleGroupsTest {
         cluster.host(1).stop();
 
         assertThat(cluster.awaitLeader(group).id).isNotEqualTo(1);
+    }
+
+    @Test
+    void shouldStepDownWhenTheFollowersCloseTheGroup() {
+        awaitIdleUnderFirstHost();
+        cluster.host(2).raft.close(group);
+        cluster.host(3).raft.close(group);
+
+        // Well before support would run out.
+        await().atMost(Duration.ofSeconds(12)).until(() -> !cluster.host(1).leadsReady(group));
+    }
+
+    @Test
+    void shouldIdleWhileAMemberIsDownAndReportItsReturn() throws IOException {
+        cluster.host(3).stop();
+        cluster.write(group, "b");
+        AtomicReference<OptionalLong> last = new AtomicReference<>();
+        await().atMost(TestCluster.LONG).during(SILENCE).until(() -> {
+            OptionalLong now = cluster.host(2).raft.lastAppendNanos(new NodeId(1));
+            return now.equals(last.getAndSet(now));
+        });
+
+        cluster.host(3).start();
+        cluster.host(3).open(group, List.of());
+
+        RaftServer.Division follower =
+                cluster.host(2).raft.hosted(group).orElseThrow().division();
+        await().atMost(TestCluster.LONG)
+                .until(() -> follower.getCommitInfos().stream()
+                        .allMatch(member ->
+                                member.getCommitIndex() == follower.getRaftLog().getLastCommittedIndex()));
+    }
+
+    @Test
+    void shouldKeepALeaderWhoseFollowersAreStuckUntilSupportRunsOut() throws IOException {
+        awaitIdleUnderFirstHost();
+        RaftServer.Division second =
+                cluster.host(2).raft.hosted(group).orElseThrow().division();
+        RaftServer.Division third =
+                cluster.host(3).raft.hosted(group).orElseThrow().division();
+        synchronized (second) {
+            synchronized (third) {
+                var unused = cluster.host(1).group(group).readBarrier(TestCluster.LONG);
+
+                await().during(Duration.ofSeconds(6))
+                        .until(() -> cluster.host(1).leadsReady(group));
+                await().atMost(TestCluster.LONG).until(() -> !cluster.host(1).leadsReady(group));
+            }
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.gq.raft;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.raft.transport.PeerServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,7 @@ public final class LoneReplica implements AutoCloseable {
     }
 
     /** The server as its transport sees it. */
-    public RaftServer gated() {
+    public PeerServer gated() {
         return GatedServer.of(raw(), this::find, new LeaderContacts(System::nanoTime));
     }
 

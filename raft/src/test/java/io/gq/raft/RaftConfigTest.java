@@ -35,13 +35,13 @@ final class RaftConfigTest {
     }
 
     @Test
-    void shouldToleratePausesUpToTheElectionTimeout() {
+    void shouldNotStepDownBecauseOfAPause() {
         RaftProperties p = RaftConfig.partitions()
                 .withElectionTimeout(Duration.ofSeconds(5), Duration.ofSeconds(9))
                 .properties();
 
-        assertThat(RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(p).toLong(TimeUnit.SECONDS))
-                .isEqualTo(9);
+        assertThat(RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(p).toLong(TimeUnit.DAYS))
+                .isGreaterThan(365);
     }
 
     @Test

@@ -145,7 +145,7 @@ final class Options {
                         s.duration("mesh.silence_max", "1s"),
                         s.duration("mesh.disk_stall", "1500ms"),
                         s.duration("mesh.election_stagger", "300ms"),
-                        s.integer("mesh.elections_max", 64))),
+                        s.integer("mesh.elections_max", 128))),
                 s.section(() -> new BalanceConfig(
                         s.flag("balance.enabled", true),
                         s.duration("balance.delay", "10s"),

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Whether a disk takes nothing: logs wait for it, and of those that did at the last look none got further, look after look. Those that
- * came to wait since prove nothing: what they wrote may be in the page cache. Pure: what is seen and when comes in with every look. Not
- * thread-safe.
+ * Whether a disk takes nothing: one call to it is outstanding, logs wait for it, and of those that did at the last look none got further,
+ * look after look. Logs also wait for a processor, and a large sync also takes long, so neither sign is enough. Logs that came to wait since
+ * prove nothing: what they wrote may be in the page cache. Pure: what is seen and when comes in with every look. Not thread-safe.
  */
 final class DiskStall {
 
@@ -30,14 +30,20 @@ final class DiskStall {
         this.slowAt = nowNanos - SLOW_LOOKS * lookNanos;
     }
 
-    /** @param waiting logs that wait for the disk, each with a number that changes when it gets on */
-    void look(Map<GroupId, Long> waiting, long now) {
+    /**
+     * @param waiting logs that wait for the disk, each with a number that changes when it gets on
+     * @param callNanos how long the oldest call to the disk has been outstanding
+     */
+    void look(Map<GroupId, Long> waiting, long callNanos, long now) {
         boolean selfPaused =
                 now - lookedAt > 2 * lookNanos; // what nobody could write meanwhile says nothing of the disk
         boolean stuck = !seen.isEmpty()
+                && callNanos >= now - lookedAt
                 && seen.entrySet().stream().allMatch(log -> log.getValue().equals(waiting.get(log.getKey())));
         if (!stuck || selfPaused) {
             since = now;
+        } else if (callNanos < now - since) {
+            since = now - callNanos;
         }
         if (stuck) {
             slowAt = now;

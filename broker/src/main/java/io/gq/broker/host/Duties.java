@@ -7,6 +7,7 @@ import io.gq.core.GroupId;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.machine.PartitionStateMachine;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,6 +30,10 @@ public final class Duties<D extends LeaderDuty> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Duties.class);
     private static final int THREADS_MAX = 4;
+
+    /** Most runs are short, so a thread is worth waking only for this many of them. */
+    private static final int RUNS_PER_THREAD = 256;
+
     private static final long RETRY_MS = 1_000;
 
     public interface Factory<D> {
@@ -85,6 +90,21 @@ public final class Duties<D extends LeaderDuty> {
 
     public void wake(GroupId group) {
         var unused = enqueue(group);
+    }
+
+    void wake(Collection<GroupId> groups) {
+        int started;
+        synchronized (this) {
+            if (stopped) {
+                return; // the stop has queued every duty that is open or running
+            }
+            groups.forEach(group -> queued.computeIfAbsent(group, id -> new QueuedRun(id, new CompletableFuture<>())));
+            started = Math.min(THREADS_MAX - threads, (groups.size() + RUNS_PER_THREAD - 1) / RUNS_PER_THREAD);
+            threads += started;
+        }
+        for (int i = 0; i < started; i++) {
+            env.executor().execute(this::work);
+        }
     }
 
     void wakeAll() {

@@ -4,9 +4,11 @@ import io.gq.broker.peer.LocalVoters;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.replication.Leadership;
 import io.gq.raft.GroupHost;
 import io.gq.raft.GroupReplica;
 import io.gq.raft.VoterPosition;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +18,15 @@ import java.util.OptionalLong;
 /** The replicas of all Raft servers of this node: partitions and the controller group. */
 public final class HostedVoters implements LocalVoters {
 
+    private static final Duration IDLE_AFTER = Duration.ofMinutes(1);
+
     private final List<GroupHost> hosts;
+    private final GroupHost controller;
     private final HostedPartitions partitions;
 
     public HostedVoters(NodeHost host, HostedPartitions partitions) {
         this.hosts = host.rafts();
+        this.controller = host.controllerRaft();
         this.partitions = partitions;
     }
 
@@ -35,13 +41,17 @@ public final class HostedVoters implements LocalVoters {
         return leaderless;
     }
 
-    /** Consumers of all topics wait for the coordinator's partitions. */
+    /** Consumers of all topics wait for the coordinator's partitions, and every change of metadata for the controller. */
     @Override
-    public boolean manyDependOn(GroupId group) {
-        return partitions
+    public Urgency urgency(GroupId group) {
+        boolean shared = partitions
                 .find(group)
-                .filter(partition -> partition.name().topic().equals(CoordinatorTopic.NAME))
-                .isPresent();
+                .map(partition -> partition.name().topic().equals(CoordinatorTopic.NAME))
+                .orElseGet(() -> controller.group(group).isPresent());
+        if (shared) {
+            return Urgency.SHARED;
+        }
+        return find(group).filter(g -> g.isWrittenWithin(IDLE_AFTER)).isPresent() ? Urgency.WRITTEN : Urgency.IDLE;
     }
 
     /** When the last append of the node came in: a leader whose appends come in lives, or did a moment ago. */
@@ -82,6 +92,29 @@ public final class HostedVoters implements LocalVoters {
     }
 
     @Override
+    public void execute(GroupId group, Runnable task) {
+        find(group).ifPresentOrElse(replica -> replica.executeElectionStep(task), task);
+    }
+
+    @Override
+    public Campaign campaign(GroupId group) {
+        return find(group).map(replica -> campaign(replica.leadership())).orElse(Campaign.OVER);
+    }
+
+    private static Campaign campaign(Leadership leadership) {
+        return switch (leadership.role()) {
+            case CANDIDATE -> Campaign.VOTING;
+            case LEADER -> leadership.ready() ? Campaign.OVER : Campaign.WON;
+            default -> Campaign.OVER;
+        };
+    }
+
+    @Override
+    public Optional<NodeId> votedFor(GroupId group) {
+        return find(group).flatMap(GroupReplica::votedFor);
+    }
+
+    @Override
     public void putOff(GroupId group) {
         find(group).ifPresent(GroupReplica::putOffElection);
     }
@@ -97,8 +130,12 @@ public final class HostedVoters implements LocalVoters {
     }
 
     private Optional<GroupReplica> find(GroupId group) {
-        return hosts.stream()
-                .<GroupReplica>flatMap(host -> host.group(group).stream())
-                .findFirst();
+        for (GroupHost host : hosts) {
+            GroupReplica replica = host.group(group).orElse(null);
+            if (replica != null) {
+                return Optional.of(replica);
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -1,12 +1,16 @@
 package io.gq.broker.host;
 
 import io.gq.broker.metadata.ImageHolder;
+import io.gq.core.GroupId;
+import io.gq.core.time.Batches;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.machine.LeadershipListener;
+import io.gq.partition.machine.PartitionStateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /** Opens, wakes and closes the duties of all features as this broker gains and loses the leadership of partitions. Thread-safe. */
@@ -17,21 +21,25 @@ public final class LedPartitions {
 
     private final Duties.Environment env;
     private final List<Duties<?>> kinds = new CopyOnWriteArrayList<>();
+    private final Batches<GroupId> changed;
 
     /**
      * Must be created before the first replica opens.
      *
      * @param executor runs the duties, with as many threads as they need
+     * @param rounds runs a short step after those that are queued, by which time a failover has changed more leaders
      */
     public LedPartitions(
             HostedPartitions hosted,
             ImageHolder images,
             Scheduler scheduler,
             Executor executor,
+            Executor rounds,
             LongSupplier nanoClock) {
         long startedNs = nanoClock.getAsLong();
         env = new Duties.Environment(
                 hosted, images, scheduler, executor, () -> (nanoClock.getAsLong() - startedNs) / 1_000_000);
+        changed = new Batches<>(rounds, groups -> kinds.forEach(duties -> duties.wake(groups)));
         hosted.onAdded(this::watch);
         images.onImage(image -> kinds.forEach(Duties::wakeAll));
         scheduler.every(SWEEP_INTERVAL, () -> kinds.forEach(Duties::wakeAll));
@@ -51,10 +59,14 @@ public final class LedPartitions {
     }
 
     private void watch(HostedPartition replica) {
+        AtomicBoolean led = new AtomicBoolean();
         replica.watch(new LeadershipListener() {
             @Override
             public void leadershipChanged() {
-                kinds.forEach(duties -> duties.wake(replica.id()));
+                boolean leads = replica.leaderTerm() != PartitionStateMachine.NOT_LEADING;
+                if (led.getAndSet(leads) || leads) {
+                    changed.add(replica.id());
+                }
             }
 
             @Override

@@ -16,6 +16,7 @@ import io.gq.controller.topic.TopicConfig.Durability;
 import io.gq.core.ByteSize;
 import io.gq.core.Features;
 import io.gq.core.GroupId;
+import io.gq.core.io.DiskCalls;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.store.StateStore;
 import io.gq.core.time.Scheduler;
@@ -91,6 +92,7 @@ public final class NodeHost implements AutoCloseable {
     /**
      * What a host takes from the process.
      *
+     * @param calls the outstanding calls to {@code files}
      * @param events tells of leaders; does not wait behind {@code background}
      * @param disk deletes and syncs files where nobody waits for it
      * @param deliveries what delayed records are delivered by
@@ -98,6 +100,7 @@ public final class NodeHost implements AutoCloseable {
     public record Environment(
             NodeDisk storage,
             StorageFiles files,
+            DiskCalls calls,
             InstantSource clock,
             LongSupplier nanoClock,
             Scheduler scheduler,
@@ -111,6 +114,7 @@ public final class NodeHost implements AutoCloseable {
             DelayedDispatcher.Outside deliveries,
             TierStorage tiers) {}
 
+    private final DiskCalls diskCalls;
     private final StateStore store;
     private final GroupHost controllerRaft;
     private final Map<Durability, GroupHost> partitionRafts;
@@ -118,11 +122,13 @@ public final class NodeHost implements AutoCloseable {
     private final Map<Durability, PartitionMachines> partitionMachines;
 
     private NodeHost(
+            DiskCalls diskCalls,
             StateStore store,
             GroupHost controllerRaft,
             Map<Durability, GroupHost> partitionRafts,
             ControllerMachines controllerMachines,
             Map<Durability, PartitionMachines> partitionMachines) {
+        this.diskCalls = diskCalls;
         this.store = store;
         this.controllerRaft = controllerRaft;
         this.partitionRafts = partitionRafts;
@@ -194,7 +200,8 @@ public final class NodeHost implements AutoCloseable {
                 started.add(raft);
                 partitionRafts.put(durability, raft);
             }
-            return new NodeHost(store, controllerRaft, partitionRafts, controllerMachines, partitionMachines);
+            return new NodeHost(
+                    env.calls(), store, controllerRaft, partitionRafts, controllerMachines, partitionMachines);
         } catch (RuntimeException | IOException e) {
             started.forEach(GroupHost::close);
             close(store);
@@ -251,6 +258,10 @@ public final class NodeHost implements AutoCloseable {
     /** The servers of all classes. */
     public Collection<GroupHost> partitionRafts() {
         return Collections.unmodifiableCollection(partitionRafts.values());
+    }
+
+    public DiskCalls diskCalls() {
+        return diskCalls;
     }
 
     public StateStore store() {

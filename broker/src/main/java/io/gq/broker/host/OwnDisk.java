@@ -2,12 +2,14 @@ package io.gq.broker.host;
 
 import io.gq.broker.peer.Mesh;
 import io.gq.core.GroupId;
+import io.gq.core.io.DiskCalls;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.GroupHost;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -25,6 +27,7 @@ public final class OwnDisk implements Mesh.OwnDisk {
     static final Duration LOOK = Duration.ofMillis(250);
 
     private final Supplier<Map<GroupId, Long>> logs;
+    private final DiskCalls calls;
     private final DiskStall disk;
     private final Scheduler scheduler;
     private final Executor disks;
@@ -38,11 +41,13 @@ public final class OwnDisk implements Mesh.OwnDisk {
      */
     public OwnDisk(
             Supplier<Map<GroupId, Long>> logs,
+            DiskCalls calls,
             Duration limit,
             Scheduler scheduler,
             Executor disks,
             LongSupplier nanoClock) {
         this.logs = logs;
+        this.calls = calls;
         this.disk = new DiskStall(LOOK, limit, nanoClock.getAsLong());
         this.scheduler = scheduler;
         this.disks = disks;
@@ -65,7 +70,8 @@ public final class OwnDisk implements Mesh.OwnDisk {
     }
 
     private void look() {
-        disk.look(logs.get(), nanoClock.getAsLong());
+        OptionalLong callNanos = calls.longestNanos();
+        disk.look(callNanos.isPresent() ? logs.get() : Map.of(), callNanos.orElse(0), nanoClock.getAsLong());
         if (disk.stalled() && !said) {
             said = true;
             disks.execute(() -> LOG.warn("disk writes are stalled, transferring leadership until they resume"));

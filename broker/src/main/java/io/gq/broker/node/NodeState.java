@@ -57,7 +57,12 @@ public final class NodeState {
         this.newPartitions = new NewPartitions(images, runtime.nanoClock());
         images.onImage(image -> newPartitions.update());
         this.led = new LedPartitions(
-                hosted, images, runtime.scheduler(), runtime.threads().calls(), runtime.nanoClock());
+                hosted,
+                images,
+                runtime.scheduler(),
+                runtime.threads().calls(),
+                runtime.threads().rounds(),
+                runtime.nanoClock());
         BrokerConfig config = runtime.config();
         this.followerReads = new FollowerReads(
                 config.rack(), config.fetch(), silence(), hosted, leaders, catchUp, runtime.nanoClock());

@@ -2,21 +2,25 @@ package io.gq.broker.peer;
 
 import io.gq.broker.config.MeshConfig;
 import io.gq.broker.peer.CandidateOrder.Report;
+import io.gq.broker.peer.ElectionQueue.Candidate;
+import io.gq.broker.peer.LocalVoters.Urgency;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.Obituary;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -43,35 +47,39 @@ public final class ElectionDriver {
     private static final Duration SETTLE_MAX = Duration.ofMillis(300);
 
     private static final Duration REPEAT = Duration.ofMillis(100);
+
+    /** With many groups or little CPU, the looks are further apart, so that they leave most of the time to the elections. */
+    private static final int REPEAT_PER_LOOK = 10;
+
+    private static final Duration REPEAT_MAX = Duration.ofMillis(500);
+
     /** How long a majority waits for the word of a voter that lives. */
     private static final Duration PATIENCE = Duration.ofMillis(60);
 
-    /** How often a replica waits one stagger more for one that comes before it, lives, and has not won yet. */
+    /** For how many staggers without any new leader a replica waits for one that comes before it, lives, and has not won yet. */
     private static final int PATIENT_STAGGERS = 10;
 
     /**
-     * Until so long after a death a group in which it was decided who stands is kept from electing by timeout: on a busy machine the first
+     * Until so long after the last new leader a group in which it was decided who stands is kept from electing by timeout: on a busy machine the first
      * timeouts pass while elections are still under way, and of two at once both may be lost.
      */
     private static final Duration UNDISTURBED = Duration.ofSeconds(5);
 
     /**
-     * So long the others wait at most for groups that many depend on: on a busy machine, elections that are under way together are over
-     * together.
+     * So long the others wait at most for the next of the more urgent groups: on a busy machine, elections that are under way together
+     * are over together.
      */
     private static final Duration HEAD_START = Duration.ofMillis(300);
 
     private static final Duration GIVE_UP = Duration.ofSeconds(10);
     private static final Duration REPORT_VALID = Duration.ofSeconds(1);
-    private static final Duration OUTCOME_POLL = Duration.ofMillis(10);
-    private static final Duration OUTCOME_WAIT = Duration.ofSeconds(1);
 
     private record Reports(long atNanos, Map<GroupId, Report> byGroup) {}
 
-    /** @param term in which it was decided that the replica stands */
-    private record Candidate(GroupId group, NodeId dead, long term) {}
+    private record Reporter(NodeId from, NodeId dead) {}
 
-    private record Election(Candidate candidate, long sinceNanos) {}
+    /** A replica that campaigns only if those before it do not. */
+    private record Reserve(Candidate candidate, LocalVoters.LeaderlessGroup seen) {}
 
     /**
      * A term of a group.
@@ -93,10 +101,15 @@ public final class ElectionDriver {
         final Set<GroupId> open = new HashSet<>();
 
         Map<GroupId, LocalVoters.LeaderlessGroup> leaderless = Map.of();
-        /** Of these, those that go first. */
-        final Set<GroupId> urgent = new HashSet<>();
-        /** They wait for these. */
+        /** The open groups that go first, by their urgency. */
+        final NavigableMap<Urgency, Set<GroupId>> urgent = new TreeMap<>();
+        /** They wait for more urgent ones. */
         final List<Candidate> held = new ArrayList<>();
+
+        boolean releasing;
+        long urgentLedAtNanos;
+        /** When a group last got its leader. On a slow cluster, every limit counts from here. */
+        long progressedAtNanos;
 
         boolean looked;
         long lookedAtNanos;
@@ -106,6 +119,7 @@ public final class ElectionDriver {
         Death(NodeId node, long sinceNanos) {
             this.node = node;
             this.sinceNanos = sinceNanos;
+            this.progressedAtNanos = sinceNanos;
         }
     }
 
@@ -116,24 +130,22 @@ public final class ElectionDriver {
     private final BiConsumer<NodeId, Obituary> post;
     private final Consumer<NodeId> confirmed;
     private final Executor executor;
-    private final Executor disk;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final MeshMetrics metrics;
 
     private final Map<NodeId, Death> deaths = new HashMap<>();
     private final Map<NodeId, Map<NodeId, Reports>> reportsByDead = new HashMap<>();
-    private final Deque<Candidate> queue = new ArrayDeque<>();
-    private final List<Election> underWay = new ArrayList<>();
-    private int standing;
-    private boolean watching;
+    private final ElectionQueue queue;
+
+    /** What the executor has yet to read. Each obituary replaces the one before it; an empty one is withdrawn. */
+    private final Map<Reporter, Optional<Map<GroupId, Report>>> unread = new ConcurrentHashMap<>();
 
     /**
      * @param alive the other brokers that live, as the mesh sees them
      * @param post sends an obituary to a broker
      * @param confirmed told once of a death that is more than this broker's own impression
      * @param executor runs one task at a time
-     * @param disk runs calls that wait for the disk, several at a time
      */
     public ElectionDriver(
             NodeId self,
@@ -143,7 +155,6 @@ public final class ElectionDriver {
             BiConsumer<NodeId, Obituary> post,
             Consumer<NodeId> confirmed,
             Executor executor,
-            Executor disk,
             Scheduler scheduler,
             LongSupplier nanoClock,
             MeshMetrics metrics) {
@@ -154,10 +165,17 @@ public final class ElectionDriver {
         this.post = post;
         this.confirmed = confirmed;
         this.executor = executor;
-        this.disk = disk;
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.metrics = metrics;
+        this.queue = new ElectionQueue(
+                config.electionsMax(),
+                voters,
+                deaths::containsKey,
+                this::decideAnewLater,
+                this::later,
+                nanoClock,
+                metrics);
     }
 
     /** The mesh changed its mind about a broker. */
@@ -173,25 +191,30 @@ public final class ElectionDriver {
 
     /** Another broker's word about a third one. */
     public void heard(NodeId from, Obituary obituary) {
-        Map<GroupId, Report> reports = DeathReports.reports(obituary);
-        NodeId dead = new NodeId(obituary.getDeadNode());
-        executor.execute(() -> {
-            Map<NodeId, Reports> others = reportsByDead.computeIfAbsent(dead, d -> new HashMap<>());
-            if (obituary.getWithdrawn()) {
-                others.remove(from);
-                return;
+        Reporter reporter = new Reporter(from, new NodeId(obituary.getDeadNode()));
+        Optional<Map<GroupId, Report>> reports =
+                obituary.getWithdrawn() ? Optional.empty() : Optional.of(DeathReports.reports(obituary));
+        if (unread.put(reporter, reports) == null) {
+            executor.execute(() -> heard(reporter, Objects.requireNonNull(unread.remove(reporter))));
+        }
+    }
+
+    private void heard(Reporter reporter, Optional<Map<GroupId, Report>> reports) {
+        Map<NodeId, Reports> others = reportsByDead.computeIfAbsent(reporter.dead(), d -> new HashMap<>());
+        if (reports.isEmpty()) {
+            others.remove(reporter.from());
+            return;
+        }
+        others.put(reporter.from(), new Reports(nanoClock.getAsLong(), reports.get()));
+        Death death = deaths.get(reporter.dead());
+        if (death != null) {
+            confirm(death);
+            if (death.looked && reports.get().keySet().stream().anyMatch(group -> isUnreported(death, group))) {
+                read(death);
+                publish(death);
             }
-            others.put(from, new Reports(nanoClock.getAsLong(), reports));
-            Death death = deaths.get(dead);
-            if (death != null) {
-                confirm(death);
-                if (death.looked && reports.keySet().stream().anyMatch(group -> isUnreported(death, group))) {
-                    read(death);
-                    publish(death);
-                }
-                decide(death);
-            }
-        });
+            decide(death);
+        }
     }
 
     /** A replica can open after this broker's last report, and the majority may need it. */
@@ -247,6 +270,7 @@ public final class ElectionDriver {
         if (deaths.get(death.node) != death) {
             return;
         }
+        long startNanos = nanoClock.getAsLong();
         read(death);
         if (!death.looked) {
             death.looked = true;
@@ -257,12 +281,17 @@ public final class ElectionDriver {
                 }
             });
             death.groups = death.open.size();
-            death.open.stream().filter(voters::manyDependOn).forEach(death.urgent::add);
+            death.urgentLedAtNanos = death.lookedAtNanos;
+            death.open.forEach(group -> death.urgent
+                    .computeIfAbsent(voters.urgency(group), urgency -> new HashSet<>())
+                    .add(group));
+            death.urgent.remove(Urgency.IDLE);
         }
         death.open.removeIf(group -> {
             boolean led = voters.led(group, death.node);
             if (led) {
-                metrics.succeeded(nanoClock.getAsLong() - death.sinceNanos);
+                death.progressedAtNanos = nanoClock.getAsLong();
+                metrics.succeeded(death.progressedAtNanos - death.sinceNanos);
             }
             return led;
         });
@@ -272,7 +301,7 @@ public final class ElectionDriver {
             confirm(death);
         }
         decide(death);
-        long elapsed = nanoClock.getAsLong() - death.sinceNanos;
+        long elapsed = nanoClock.getAsLong() - death.progressedAtNanos;
         if (elapsed < UNDISTURBED.toNanos()) {
             putOffTimeouts(death);
         }
@@ -284,13 +313,14 @@ public final class ElectionDriver {
                     death.open.size(),
                     death.groups);
         } else if (!death.open.isEmpty() || (others.isEmpty() && elapsed <= GIVE_UP.toNanos())) {
-            later(REPEAT, () -> look(death));
+            long repeatNanos = Math.min(REPEAT_MAX.toNanos(), REPEAT_PER_LOOK * (nanoClock.getAsLong() - startNanos));
+            later(Duration.ofNanos(Math.max(REPEAT.toNanos(), repeatNanos)), () -> look(death));
         } else if (death.groups > 0) {
             LOG.info(
                     "groups of a dead broker have leaders node={} groups={} ms={}",
                     death.node,
                     death.groups,
-                    elapsed / 1_000_000);
+                    (death.progressedAtNanos - death.sinceNanos) / 1_000_000);
         }
     }
 
@@ -311,11 +341,20 @@ public final class ElectionDriver {
 
     private void putOffTimeouts(Death death) {
         long now = nanoClock.getAsLong();
+        Set<NodeId> living = alive.get();
         death.leaderless.forEach((group, state) -> {
-            if (death.open.contains(group) && isDecided(death, group, state, now)) {
+            if (death.open.contains(group)
+                    && (isDecided(death, group, state, now)
+                            || backed(death, group).filter(living::contains).isPresent())) {
                 voters.putOff(group);
             }
         });
+    }
+
+    /** The replica for which this one has voted since the death. On a slow broker, it may still be counting. */
+    private Optional<NodeId> backed(Death death, GroupId group) {
+        Reached reached = death.reached.get(group);
+        return reached != null && reached.moved() ? voters.votedFor(group) : Optional.empty();
     }
 
     private Obituary obituary(Death death) {
@@ -346,6 +385,8 @@ public final class ElectionDriver {
         boolean patient = now - death.lookedAtNanos < PATIENCE.toNanos();
         Set<NodeId> unheard = new HashSet<>(alive.get());
         unheard.removeAll(others.keySet());
+        List<Candidate> first = new ArrayList<>();
+        Map<Integer, List<Reserve>> reserves = new TreeMap<>();
         death.leaderless.forEach((group, state) -> {
             if (isDecided(death, group, state, now)
                     || (patient && unheard.stream().anyMatch(state.voters()::contains))) {
@@ -353,9 +394,10 @@ public final class ElectionDriver {
             }
             Map<NodeId, Report> reports = new HashMap<>();
             reports.put(self, report(death, group, state));
+            NodeId backed = backed(death, group).orElse(self);
             others.forEach((node, said) -> {
                 Report report = said.byGroup().get(group);
-                if (report != null) {
+                if (report != null && !(node.equals(backed) && report.term() < state.term())) { // or it is outdated
                     reports.put(node, report);
                 }
             });
@@ -366,9 +408,21 @@ public final class ElectionDriver {
                     metrics.decidedAnew();
                 }
                 death.decided.put(group, state.term());
-                stand(death, new Candidate(group, death.node, state.term()), state, place.getAsInt());
+                Candidate candidate = new Candidate(group, death.node, state.term(), voters.urgency(group));
+                if (place.getAsInt() == 0) {
+                    first.add(candidate);
+                } else {
+                    reserves.computeIfAbsent(place.getAsInt(), later -> new ArrayList<>())
+                            .add(new Reserve(candidate, state));
+                }
             }
         });
+        reserves.forEach((place, behind) -> later(
+                config.electionStagger().multipliedBy(place), () -> standAfter(death, behind, nanoClock.getAsLong())));
+        if (!first.isEmpty()) {
+            death.held.addAll(first);
+            release(death);
+        }
     }
 
     /**
@@ -384,141 +438,84 @@ public final class ElectionDriver {
         return electing || (decided != null && decided == state.term());
     }
 
-    private void stand(Death death, Candidate candidate, LocalVoters.LeaderlessGroup seen, int place) {
-        if (place > 0) {
-            later(config.electionStagger().multipliedBy(place), () -> standAfter(candidate, seen, PATIENT_STAGGERS));
-        } else if (death.urgent.isEmpty() || death.urgent.contains(candidate.group())) {
-            standSoon(candidate);
-        } else {
-            death.held.add(candidate);
-            if (death.held.size() == 1) {
-                release(death);
-            }
-        }
-    }
-
+    /** Queues the candidates for which no more urgent group is waiting, here or on another broker. */
     private void release(Death death) {
-        death.urgent.removeIf(group -> voters.led(group, death.node));
-        if (death.urgent.isEmpty() || nanoClock.getAsLong() - death.lookedAtNanos > HEAD_START.toNanos()) {
-            death.urgent.clear();
-            queue.addAll(death.held);
-            death.held.clear();
-            standNext();
-        } else {
-            later(OUTCOME_POLL, () -> release(death));
+        long now = nanoClock.getAsLong();
+        while (!death.urgent.isEmpty()) {
+            Set<GroupId> waiting = death.urgent.firstEntry().getValue();
+            if (waiting.removeIf(group -> voters.led(group, death.node))) {
+                death.urgentLedAtNanos = now;
+            }
+            if (!waiting.isEmpty() && now - death.urgentLedAtNanos <= HEAD_START.toNanos()) {
+                break;
+            }
+            death.urgent.pollFirstEntry();
+            death.urgentLedAtNanos = now;
+        }
+        Urgency due = death.urgent.isEmpty() ? Urgency.IDLE : death.urgent.firstKey();
+        List<Candidate> released = new ArrayList<>();
+        death.held.removeIf(candidate -> candidate.urgency().compareTo(due) <= 0 && released.add(candidate));
+        queue.addAll(released);
+        if (!death.held.isEmpty() && !death.releasing) {
+            death.releasing = true;
+            later(ElectionQueue.POLL, () -> {
+                death.releasing = false;
+                release(death);
+            });
         }
     }
 
-    private void standSoon(Candidate candidate) {
-        queue.add(candidate);
-        standNext();
-    }
-
-    /** Stands unless whoever comes first did, won or not: then the term has moved. */
-    private void standAfter(Candidate candidate, LocalVoters.LeaderlessGroup seen, int staggersLeft) {
-        Death death = deaths.get(candidate.dead());
-        boolean untouched = voters.leaderless(candidate.group(), candidate.dead())
-                .filter(now -> now.term() == candidate.term())
-                .isPresent();
-        if (death == null || !untouched) {
+    /** Each stands unless whoever comes first did, won or not: then the term has moved. */
+    private void standAfter(Death death, List<Reserve> reserves, long sinceNanos) {
+        if (deaths.get(death.node) != death) {
             return;
         }
-        if (staggersLeft > 0 && anotherGoesFirst(candidate, seen)) {
-            // It has other elections under way, or this one: of two that stand at once neither gets a majority of the
-            // two.
-            later(config.electionStagger(), () -> standAfter(candidate, seen, staggersLeft - 1));
-        } else {
-            standSoon(candidate);
+        long now = nanoClock.getAsLong();
+        boolean patient = Math.min(now - sinceNanos, now - death.progressedAtNanos)
+                < config.electionStagger().multipliedBy(PATIENT_STAGGERS).toNanos();
+        List<Candidate> due = new ArrayList<>();
+        List<Reserve> waiting = new ArrayList<>();
+        for (Reserve reserve : reserves) {
+            Candidate candidate = reserve.candidate();
+            if (voters.leaderless(candidate.group(), death.node)
+                    .filter(state -> state.term() == candidate.term())
+                    .isEmpty()) {
+                continue;
+            }
+            if (patient && anotherGoesFirst(candidate, reserve.seen())) {
+                waiting.add(reserve); // of two that stand at once neither gets a majority of the two
+            } else {
+                due.add(candidate);
+            }
+        }
+        queue.addAll(due);
+        if (!waiting.isEmpty()) {
+            later(config.electionStagger(), () -> standAfter(death, waiting, sinceNanos));
         }
     }
 
     /**
-     * Whether another replica that is as far goes first, by what its broker said a moment ago: it waits for its turn, or has lost, or has
-     * nothing to say of the group because it stands or knows of a leader.
+     * Whether another replica that is as far goes first, by what its broker said last: it waits for its turn, or has lost, or has nothing to
+     * say of the group because it stands or knows of a leader.
      */
     private boolean anotherGoesFirst(Candidate candidate, LocalVoters.LeaderlessGroup seen) {
-        long now = nanoClock.getAsLong();
         return reportsByDead.getOrDefault(candidate.dead(), Map.of()).entrySet().stream()
-                .filter(said -> seen.voters().contains(said.getKey())
-                        && now - said.getValue().atNanos() <= REPORT_VALID.toNanos())
+                .filter(said -> seen.voters().contains(said.getKey()))
                 .map(said -> Optional.ofNullable(said.getValue().byGroup().get(candidate.group())))
                 .anyMatch(report -> report.isEmpty()
                         || (report.get().term() >= seen.term()
                                 && report.get().last().compareTo(seen.last()) >= 0));
     }
 
-    private void standNext() {
-        while (standing < config.electionsMax() && !queue.isEmpty()) {
-            Candidate candidate = queue.remove();
-            if (!deaths.containsKey(candidate.dead())) {
-                continue;
-            }
-            standing++;
-            disk.execute(() -> {
-                boolean stood = standNow(candidate);
-                executor.execute(() -> stood(candidate, stood));
-            });
-        }
-    }
-
-    /** Unless somebody stood while the candidate waited for its turn: to stand in the next term would void that election. */
-    private boolean standNow(Candidate candidate) {
-        try {
-            return voters.leaderless(candidate.group(), candidate.dead())
-                            .filter(now -> now.term() == candidate.term())
-                            .isPresent()
-                    && voters.stand(candidate.group());
-        } catch (RuntimeException e) {
-            LOG.warn("election could not be started group={} cause={}", candidate.group(), e.toString());
-            return false;
-        }
-    }
-
-    private void stood(Candidate candidate, boolean stood) {
-        if (stood) {
-            metrics.stood();
-            underWay.add(new Election(candidate, nanoClock.getAsLong()));
-            watchOutcomes();
-        } else {
-            metrics.couldNotStand();
-            LOG.info("could not campaign for election group={} dead={}", candidate.group(), candidate.dead());
-            later(config.electionStagger(), () -> {
+    private void decideAnewLater(List<Candidate> candidates) {
+        later(config.electionStagger(), () -> {
+            for (Candidate candidate : candidates) {
                 Death death = deaths.get(candidate.dead());
                 if (death != null) {
-                    death.decided.remove(candidate.group(), candidate.term()); // to be decided anew
+                    death.decided.remove(candidate.group(), candidate.term());
                 }
-            });
-            standing--;
-            standNext();
-        }
-    }
-
-    /** Looks at all that are under way at once: a timer for each would cost more than many an election. */
-    private void watchOutcomes() {
-        if (!watching) {
-            watching = true;
-            later(OUTCOME_POLL, this::lookAtOutcomes);
-        }
-    }
-
-    private void lookAtOutcomes() {
-        watching = false;
-        try {
-            long now = nanoClock.getAsLong();
-            int before = underWay.size();
-            underWay.removeIf(election -> isOver(election, now));
-            standing -= before - underWay.size();
-            standNext();
-        } finally {
-            if (!underWay.isEmpty()) {
-                watchOutcomes(); // else their slots would be taken for ever
             }
-        }
-    }
-
-    private boolean isOver(Election election, long now) {
-        return now - election.sinceNanos() > OUTCOME_WAIT.toNanos()
-                || voters.led(election.candidate().group(), election.candidate().dead());
+        });
     }
 
     private void later(Duration delay, Runnable task) {

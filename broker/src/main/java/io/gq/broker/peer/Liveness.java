@@ -1,19 +1,21 @@
 package io.gq.broker.peer;
 
 import io.gq.core.NodeId;
+import io.gq.core.replication.BrokerHealth;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who of the other brokers runs, decided from what was heard of them and when. Pure: time comes in with every call. Not thread-safe.
+ * Who of the other brokers runs, decided from what was heard of them and when. Pure: time comes in with every call. Only
+ * {@link #health} is thread-safe.
  *
  * <pre>
  *   UNKNOWN --heard--> ALIVE --silent, lost, refused--> DEAD --heard--> ALIVE
@@ -23,9 +25,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Silence counts only while this broker watches: a tick that comes late says that we were paused or starved ourselves, and all clocks
  * of silence begin anew. Where a broker's beacons come unevenly its limit rises with the longest gap of late, so that a busy machine is
- * not taken for a dead one.
+ * not taken for a dead one. It rises further while either broker is {@linkplain Starvation starved}.
  */
 final class Liveness {
+
+    /** The limit for a starved broker, as a multiple of the highest ordinary one. */
+    private static final int STARVED_FACTOR = 5;
 
     /** What is known of a broker. */
     enum State {
@@ -40,7 +45,8 @@ final class Liveness {
     record View(State state, long silentNanos, long limitNanos, long gapMaxNanos, long deaths) {}
 
     private static final class Peer {
-        State state = State.UNKNOWN;
+        volatile State state = State.UNKNOWN;
+        volatile boolean starved;
         boolean everHeard;
         boolean diskStalled;
         long heardAt;
@@ -56,8 +62,10 @@ final class Liveness {
     private final long tickNanos;
     private final long silenceNanos;
     private final long silenceMaxNanos;
-    private final Map<NodeId, Peer> peers = new HashMap<>();
+    private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
+    private final Starvation starvation = new Starvation();
     private long tickedAt;
+    private long recoversAt;
     private long pauses;
 
     /** @param tick how often {@link #tick} is meant to be called */
@@ -66,6 +74,7 @@ final class Liveness {
         this.silenceNanos = silence.toNanos();
         this.silenceMaxNanos = silenceMax.toNanos();
         this.tickedAt = nowNanos;
+        this.recoversAt = nowNanos;
     }
 
     /** Anything came from the broker over the mesh. */
@@ -93,6 +102,16 @@ final class Liveness {
     Optional<Verdict> diskStalled(NodeId node, boolean stalled, long now) {
         peer(node, now).diskStalled = stalled;
         return stalled ? died(node, Verdict.Cause.STALLED, State.ALIVE, now) : Optional.empty();
+    }
+
+    /** It says whether it lacks CPU. */
+    void starved(NodeId node, boolean starved, long now) {
+        peer(node, now).starved = starved;
+    }
+
+    /** Whether this broker lacks CPU. */
+    boolean isStarved() {
+        return starvation.isStarved();
     }
 
     /** The connection over which it was heard broke. */
@@ -125,6 +144,10 @@ final class Liveness {
     List<Verdict> tick(long now, Function<NodeId, OptionalLong> signs) {
         long late = now - tickedAt - tickNanos;
         tickedAt = now;
+        starvation.tick(late, now);
+        if (late > silenceMaxNanos) {
+            recoversAt = now + 2 * silenceMaxNanos; // the others may have been paused too, and have work to catch up on
+        }
         if (late > silenceNanos / 4) {
             pauses++;
             peers.values().forEach(peer -> peer.watchedSince = now);
@@ -150,8 +173,23 @@ final class Liveness {
     }
 
     private long limit(Peer peer, long now) {
-        long wanted = 2 * peer.gaps.max(now);
+        if (peer.starved || isStarved()) {
+            return STARVED_FACTOR * silenceMaxNanos;
+        }
+        long wanted = now - recoversAt < 0 ? silenceMaxNanos : 2 * peer.gaps.max(now);
         return Math.max(silenceNanos, Math.min(wanted, silenceMaxNanos));
+    }
+
+    BrokerHealth health(NodeId node) {
+        @Nullable Peer peer = peers.get(node);
+        State state = peer == null ? State.UNKNOWN : peer.state;
+        if (peer == null || state == State.UNKNOWN) {
+            return BrokerHealth.UNKNOWN;
+        }
+        if (state != State.ALIVE) {
+            return BrokerHealth.DEAD;
+        }
+        return peer.starved || isStarved() ? BrokerHealth.SLOW : BrokerHealth.ALIVE;
     }
 
     boolean alive(NodeId node) {

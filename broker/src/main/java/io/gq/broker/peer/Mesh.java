@@ -7,6 +7,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.replication.BrokerHealth;
 import io.gq.core.service.ClusterDescription.MeshPeer;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.Endpoint;
@@ -50,11 +51,6 @@ import org.slf4j.LoggerFactory;
 public final class Mesh implements MeshLink.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(Mesh.class);
-    private static final MeshMessage BEACON =
-            MeshMessage.newBuilder().setBeacon(MeshBeacon.getDefaultInstance()).build();
-    private static final MeshMessage STALLED_BEACON = MeshMessage.newBuilder()
-            .setBeacon(MeshBeacon.newBuilder().setDiskStalled(true))
-            .build();
     private static final long RECONNECT_NANOS = Duration.ofMillis(150).toNanos();
     /** Where somebody answers and will not talk yet: a broker that is still starting, or one of another cluster. */
     private static final long TURNED_AWAY_NANOS = Duration.ofMillis(500).toNanos();
@@ -169,6 +165,11 @@ public final class Mesh implements MeshLink.Owner {
         return alive;
     }
 
+    /** Takes no lock. */
+    public BrokerHealth health(NodeId node) {
+        return liveness.health(node);
+    }
+
     /** Whether a broker says that its disk writes nothing. */
     public boolean stalled(NodeId node) {
         synchronized (liveness) {
@@ -248,7 +249,11 @@ public final class Mesh implements MeshLink.Owner {
         news.forEach(this::tell);
         if (now - beaconAt >= config.beaconInterval().toNanos() - tick.toNanos() / 2) {
             beaconAt = now;
-            MeshMessage beacon = env.disk().stalled() ? STALLED_BEACON : BEACON;
+            MeshMessage beacon = MeshMessage.newBuilder()
+                    .setBeacon(MeshBeacon.newBuilder()
+                            .setDiskStalled(env.disk().stalled())
+                            .setStarved(liveness.isStarved()))
+                    .build();
             new ArrayList<>(links.values()).forEach(link -> {
                 if (link.greeted()) {
                     send(link, beacon);
@@ -347,6 +352,7 @@ public final class Mesh implements MeshLink.Owner {
         List<Verdict> news = new ArrayList<>();
         synchronized (liveness) {
             if (message.hasBeacon()) {
+                liveness.starved(node, message.getBeacon().getStarved(), now);
                 disk(node, message.getBeacon().getDiskStalled(), now).ifPresent(news::add);
             }
             liveness.heard(node, now).ifPresent(news::add);

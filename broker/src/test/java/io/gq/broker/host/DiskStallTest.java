@@ -84,9 +84,30 @@ final class DiskStallTest {
         assertThat(disk.stalled()).isTrue();
     }
 
+    @Test
+    void shouldNotBlameTheDiskWhileTheLogsWaitForAProcessor() {
+        for (int i = 0; i < 20; i++) {
+            look(250, Map.of(A, 5L), Duration.ofMillis(40));
+            assertThat(disk.slow()).isFalse();
+            assertThat(disk.stalled()).isFalse();
+        }
+    }
+
+    @Test
+    void shouldNotAddUpCallsThatReturn() {
+        for (int i = 0; i < 20; i++) {
+            look(250, Map.of(A, 5L), Duration.ofMillis(600));
+            assertThat(disk.stalled()).isFalse();
+        }
+    }
+
     private void look(long afterMs, Map<GroupId, Long> waiting) {
+        look(afterMs, waiting, Duration.ofMinutes(1));
+    }
+
+    private void look(long afterMs, Map<GroupId, Long> waiting, Duration oldestCall) {
         nowMs += afterMs;
-        disk.look(waiting, nanos());
+        disk.look(waiting, oldestCall.toNanos(), nanos());
     }
 
     private long nanos() {

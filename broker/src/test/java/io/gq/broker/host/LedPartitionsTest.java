@@ -57,7 +57,12 @@ class LedPartitionsTest {
     private final Queue<Runnable> threads = new ConcurrentLinkedQueue<>();
     private final HostedPartitions hosted = new HostedPartitions();
     private final LedPartitions led = new LedPartitions(
-            hosted, images, scheduler, threads::add, () -> scheduler.clock().millis() * 1_000_000);
+            hosted,
+            images,
+            scheduler,
+            threads::add,
+            Runnable::run,
+            () -> scheduler.clock().millis() * 1_000_000);
     private final GroupId group = new GroupId(UUID.randomUUID());
     private final List<String> calls = new ArrayList<>();
     private PartitionMachines machines;

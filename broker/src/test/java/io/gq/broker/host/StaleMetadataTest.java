@@ -249,7 +249,7 @@ class StaleMetadataTest {
 
     private HostedPartition leadWithRetention(String retentionMs) {
         HostedPartitions hosted = new HostedPartitions();
-        LedPartitions led = new LedPartitions(hosted, images, scheduler, Runnable::run, () -> 0);
+        LedPartitions led = new LedPartitions(hosted, images, scheduler, Runnable::run, Runnable::run, () -> 0);
         PartitionHost host =
                 SoleVoter.host(trio, SELF, SoleVoter.machines(directory, images), images, hosted, scheduler);
         host.open(publishRetention(retentionMs).group(group).orElseThrow(), SELF)

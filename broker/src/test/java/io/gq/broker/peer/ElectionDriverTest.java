@@ -186,6 +186,63 @@ class ElectionDriverTest {
     }
 
     @Test
+    void shouldElectInWrittenGroupsBeforeIdleOnes() {
+        ToyCluster cluster = new ToyCluster(3);
+        List<GroupId> groups = groups(cluster, 300);
+        List<GroupId> written = groups.subList(280, 300);
+        cluster.brokers.values().forEach(broker -> broker.idle.addAll(groups.subList(0, 280)));
+        die(cluster, SILENT);
+
+        cluster.advance(500);
+
+        assertThat(groups).allMatch(group -> succeeded(cluster, group));
+        assertThat(cluster.stood.subList(0, 20))
+                .allMatch(stood -> written.stream().anyMatch(group -> stood.endsWith(group.toString())));
+        assertThat(cluster.brokers.values()).allMatch(b -> b.underWayMax <= ToyCluster.CONFIG.electionsMax() / 4);
+    }
+
+    @Test
+    void shouldStayOrderlyForAsLongAsSlowElectionsMakeProgress() {
+        ToyCluster cluster = new ToyCluster(3);
+        List<GroupId> groups = groups(cluster, 14 * ToyCluster.CONFIG.electionsMax());
+        cluster.broker(2).electionTime = Duration.ofMillis(1_300);
+        cluster.broker(3).electionTime = Duration.ofMillis(2_500);
+        die(cluster, LOST);
+
+        cluster.advance(12_000);
+        cluster.broker(2).putOff.clear();
+        cluster.advance(200);
+        assertThat(cluster.broker(2).putOff).as("timeouts are still suppressed").isNotEmpty();
+        cluster.advance(12_000);
+
+        assertThat(cluster.stood).as("one election a group").hasSize(groups.size());
+        assertThat(groups).allMatch(group -> succeeded(cluster, group));
+        assertThat(cluster.brokers.values()).allMatch(b -> b.underWayMax <= ToyCluster.CONFIG.electionsMax());
+    }
+
+    @Test
+    void shouldNotVoidTheElectionOfASlowCandidateThatItHasVotedFor() {
+        ToyCluster cluster = new ToyCluster(3);
+        GroupId group = cluster.group(1, 100, 99, 100);
+        cluster.broker(3).electionTime = Duration.ofSeconds(3);
+        die(cluster, LOST);
+        cluster.advance(20);
+        cluster.broker(3).paused = true; // its last report is from before its campaign
+        ToyCluster.Replica voter = cluster.broker(2).replica(group);
+        voter.term = 8;
+        voter.votedFor = new NodeId(3);
+        voter.leader = null;
+        voter.last = new LogPosition(7, 100);
+
+        cluster.advance(800);
+        cluster.broker(2).putOff.clear();
+        cluster.advance(200);
+
+        assertThat(cluster.stood).containsExactly("3 in " + group);
+        assertThat(cluster.broker(2).putOff).containsExactly(group);
+    }
+
+    @Test
     void shouldNotWaitForLongForGroupsThatManyDependOn() {
         ToyCluster cluster = new ToyCluster(3);
         List<GroupId> groups = groups(cluster, 3);
@@ -295,7 +352,7 @@ class ElectionDriverTest {
     void shouldNotRaceWhoStoodFirstEvenWhenItWinsLate() {
         ToyCluster cluster = new ToyCluster(3);
         List<GroupId> groups = groups(cluster, 20);
-        cluster.brokers.values().forEach(b -> b.winsLate = true);
+        cluster.brokers.values().forEach(b -> b.electionTime = Duration.ofMillis(40));
         die(cluster, LOST);
 
         cluster.advance(1_000);
@@ -308,7 +365,9 @@ class ElectionDriverTest {
     void shouldStandForTheNextWhenEarlierElectionsAreWon() {
         ToyCluster cluster = new ToyCluster(3);
         List<GroupId> groups = groups(cluster, 100);
-        cluster.brokers.values().forEach(b -> b.winsLate = true); // long after the first look at it
+        cluster.brokers
+                .values()
+                .forEach(b -> b.electionTime = Duration.ofMillis(40)); // long after the first look at it
         die(cluster, LOST);
 
         cluster.advance(1_000);

@@ -3,6 +3,7 @@ package io.gq.broker.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.NodeId;
+import io.gq.core.replication.BrokerHealth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,6 +75,39 @@ class LivenessTest {
         assertThat(liveness.alive(TWO)).as("a new process").isTrue();
     }
 
+    @Test
+    void shouldWaitLongerForABrokerThatLacksCpu() {
+        heard(TWO);
+        liveness.starved(TWO, true, nanos(nowMs));
+        watch(5_000);
+        assertThat(liveness.health(TWO)).isEqualTo(BrokerHealth.SLOW);
+
+        watch(25);
+
+        assertThat(liveness.health(TWO)).isEqualTo(BrokerHealth.DEAD);
+        assertThat(liveness.health(THREE)).isEqualTo(BrokerHealth.UNKNOWN);
+    }
+
+    @Test
+    void shouldNoticeItsOwnLackOfCpuButNotASinglePause() {
+        heard(TWO);
+        standStill(10_000);
+        watch(100);
+        assertThat(liveness.health(TWO)).isEqualTo(BrokerHealth.ALIVE);
+
+        for (int i = 0; i < 16; i++) {
+            standStill(40);
+        }
+        watch(3_000);
+        assertThat(liveness.health(TWO)).isEqualTo(BrokerHealth.SLOW);
+
+        for (int i = 0; i < 600; i++) {
+            heard(TWO);
+            watch(50);
+        }
+        assertThat(liveness.health(TWO)).isEqualTo(BrokerHealth.ALIVE);
+    }
+
     private void disk(NodeId node, boolean stalled) {
         liveness.diskStalled(node, stalled, nanos(nowMs)).ifPresent(this::told);
     }
@@ -114,8 +148,8 @@ class LivenessTest {
         heard(TWO);
         watch(200);
         standStill(3_000);
-        watch(225);
-        assertThat(news).as("silence began anew").containsExactly("2 alive HEARD");
+        watch(975);
+        assertThat(news).as("silence began anew, with the highest limit").containsExactly("2 alive HEARD");
         assertThat(liveness.pauses()).isEqualTo(1);
 
         watch(50);

@@ -120,11 +120,13 @@ final class ToyCluster {
         private final List<Runnable> whenAwake = new ArrayList<>();
         boolean paused;
         boolean diskHangs;
-        boolean winsLate;
+        Duration electionTime = Duration.ofMillis(3);
         boolean neverWins;
         boolean cannotStand;
         final Set<GroupId> putOff = new HashSet<>();
         final Set<GroupId> urgent = new HashSet<>();
+        final Set<GroupId> idle = new HashSet<>();
+        private final Set<GroupId> voting = new HashSet<>();
 
         /** It has not read to their end what dead brokers sent. */
         boolean readsOn;
@@ -144,11 +146,6 @@ final class ToyCluster {
                     this::post,
                     confirmed::add,
                     this::awake,
-                    task -> {
-                        if (!diskHangs) {
-                            scheduler.after(Duration.ofMillis(2), () -> awake(task));
-                        }
-                    },
                     scheduler,
                     ToyCluster.this::nanos,
                     new MeshMetrics() {
@@ -160,8 +157,25 @@ final class ToyCluster {
         }
 
         @Override
-        public boolean manyDependOn(GroupId group) {
-            return urgent.contains(group);
+        public Urgency urgency(GroupId group) {
+            return urgent.contains(group) ? Urgency.SHARED : idle.contains(group) ? Urgency.IDLE : Urgency.WRITTEN;
+        }
+
+        @Override
+        public void execute(GroupId group, Runnable task) {
+            if (!diskHangs) {
+                scheduler.after(Duration.ofMillis(2), () -> awake(task));
+            }
+        }
+
+        @Override
+        public Optional<NodeId> votedFor(GroupId group) {
+            return Optional.ofNullable(replica(group).votedFor);
+        }
+
+        @Override
+        public Campaign campaign(GroupId group) {
+            return voting.contains(group) ? Campaign.VOTING : Campaign.OVER;
         }
 
         /** Now, or where the process stands still when it goes on. */
@@ -217,7 +231,7 @@ final class ToyCluster {
         @Override
         public Optional<LeaderlessGroup> leaderless(GroupId group, NodeId of) {
             Replica r = replicas.get(group);
-            return r != null && (r.leader == null || r.leader.equals(of))
+            return r != null && !voting.contains(group) && (r.leader == null || r.leader.equals(of))
                     ? Optional.of(new LeaderlessGroup(r.term, r.last, r.leader != null, brokers.keySet()))
                     : Optional.empty();
         }
@@ -238,13 +252,14 @@ final class ToyCluster {
                 throw new IllegalStateException("the term cannot be written");
             }
             stood.add(node + " in " + group);
+            voting.add(group);
             underWay++;
             underWayMax = Math.max(underWayMax, underWay);
             mine.term++;
             mine.votedFor = node;
             mine.leader = null;
             long term = mine.term;
-            scheduler.after(Duration.ofMillis(winsLate ? 40 : 3), () -> awake(() -> count(group, term)));
+            scheduler.after(electionTime, () -> awake(() -> count(group, term)));
             return true;
         }
 
@@ -254,6 +269,7 @@ final class ToyCluster {
         }
 
         private void count(GroupId group, long term) {
+            voting.remove(group);
             underWay--;
             Replica mine = replica(group);
             if (neverWins || mine.term != term || mine.leader != null) {

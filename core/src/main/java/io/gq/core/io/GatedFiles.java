@@ -5,20 +5,27 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Files whose syncs pass a gate. */
+/** Files whose syncs pass a gate, and whose changes are tracked while they are outstanding. */
 public final class GatedFiles implements StorageFiles {
 
     private final StorageFiles files;
     private final SyncGate gate;
+    private final DiskCalls calls;
 
-    public GatedFiles(StorageFiles files, SyncGate gate) {
+    public GatedFiles(StorageFiles files, SyncGate gate, DiskCalls calls) {
         this.files = files;
         this.gate = gate;
+        this.calls = calls;
     }
 
     @Override
     public StorageFile open(Path path) throws IOException {
-        return new GatedFile(files.open(path), gate);
+        Object call = calls.begin(); // it may create the file
+        try {
+            return new GatedFile(files.open(path), gate, calls);
+        } finally {
+            calls.end(call);
+        }
     }
 
     @Override
@@ -28,7 +35,7 @@ public final class GatedFiles implements StorageFiles {
 
     @Override
     public StorageFile openMapped(Path path) throws IOException {
-        return new GatedFile(files.openMapped(path), gate);
+        return new GatedFile(files.openMapped(path), gate, calls);
     }
 
     @Override
@@ -58,35 +65,35 @@ public final class GatedFiles implements StorageFiles {
 
     @Override
     public void createDirectories(Path directory) throws IOException {
-        files.createDirectories(directory);
+        calls.run(() -> files.createDirectories(directory));
     }
 
     @Override
     public void createDirectory(Path directory) throws IOException {
-        files.createDirectory(directory);
+        calls.run(() -> files.createDirectory(directory));
     }
 
     @Override
     public void link(Path file, Path name) throws IOException {
-        files.link(file, name);
+        calls.run(() -> files.link(file, name));
     }
 
     @Override
     public void delete(Path path) throws IOException {
-        files.delete(path);
+        calls.run(() -> files.delete(path));
     }
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        files.rename(from, to);
+        calls.run(() -> files.rename(from, to));
     }
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        gate.pass(() -> files.syncDirectory(directory));
+        gate.pass(() -> calls.run(() -> files.syncDirectory(directory)));
     }
 
-    private record GatedFile(StorageFile file, SyncGate gate) implements StorageFile {
+    private record GatedFile(StorageFile file, SyncGate gate, DiskCalls calls) implements StorageFile {
         @Override
         public int read(ByteBuffer dst, long position) throws IOException {
             return file.read(dst, position);
@@ -94,17 +101,17 @@ public final class GatedFiles implements StorageFiles {
 
         @Override
         public void write(ByteBuffer src, long position) throws IOException {
-            file.write(src, position);
+            calls.run(() -> file.write(src, position));
         }
 
         @Override
         public void force() throws IOException {
-            gate.pass(file::force);
+            gate.pass(() -> calls.run(file::force));
         }
 
         @Override
         public void truncate(long size) throws IOException {
-            file.truncate(size);
+            calls.run(() -> file.truncate(size));
         }
 
         @Override

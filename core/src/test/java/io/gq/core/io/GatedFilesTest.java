@@ -3,6 +3,7 @@ package io.gq.core.io;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 class GatedFilesTest {
 
     private final SyncGate gate = new SyncGate(1, () -> 0, nanos -> {});
-    private final StorageFiles files = new GatedFiles(new NioStorageFiles(), gate);
+    private final DiskCalls calls = new DiskCalls(System::nanoTime);
+    private final StorageFiles files = new GatedFiles(new NioStorageFiles(), gate, calls);
 
     @TempDir
     Path directory;
@@ -40,6 +42,16 @@ class GatedFilesTest {
         gate.leave(0);
         files.syncDirectory(directory);
         assertThat(files.list(directory)).containsExactly(Path.of("f"));
+    }
+
+    @Test
+    void shouldTrackACallOnlyWhileItIsOutstanding() throws Exception {
+        calls.run(() -> assertThat(calls.longestNanos()).isPresent());
+        assertThatThrownBy(() -> files.open(directory.resolve("missing/f"))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> files.syncDirectory(directory.resolve("missing")))
+                .isInstanceOf(IOException.class);
+
+        assertThat(calls.longestNanos()).isEmpty();
     }
 
     private static void force(StorageFile file) {

@@ -23,6 +23,9 @@ final class AppendWindow {
     static final int APPENDS_MAX = 32;
     static final long BYTES_MAX = 8 << 20;
 
+    /** More would only queue up behind these at the follower. */
+    static final int HEARTBEATS_MAX = 4;
+
     /** The groups of one connection together probe a starting broker about once in this time. */
     private static final long PROBE_SPACING_MS = 5;
 
@@ -42,6 +45,7 @@ final class AppendWindow {
     private Probe probe = Probe.NONE;
     private final Deque<Sent> onTheirWay = new ArrayDeque<>();
     private long bytesOnTheirWay;
+    private int heartbeats;
     private boolean answered;
     private int epoch;
     private int failures;
@@ -63,6 +67,17 @@ final class AppendWindow {
                         || (answered && onTheirWay.size() < APPENDS_MAX && bytesOnTheirWay < BYTES_MAX));
     }
 
+    boolean hasRoomForHeartbeat() {
+        return heartbeats < HEARTBEATS_MAX;
+    }
+
+    /** An append of any epoch was answered or has failed. */
+    void ended(Sent sent) {
+        if (sent.heartbeat()) {
+            heartbeats--;
+        }
+    }
+
     /** The connection is down, or the follower has rejected a request without looking at it. */
     void unreachable() {
         probe = Probe.DUE;
@@ -76,13 +91,15 @@ final class AppendWindow {
         return probe == Probe.DUE;
     }
 
-    /** Notes an append that leaves now. Heartbeats carry nothing and take no room. */
+    /** Notes an append that leaves now. Heartbeats take no room from entries. */
     Sent send(long firstIndex, boolean heartbeat, int bytes, Timestamp time) {
         Sent sent = new Sent(firstIndex, heartbeat, bytes, time, epoch);
         if (isProbeDue()) {
             probe = Probe.SENT;
         }
-        if (!heartbeat) {
+        if (heartbeat) {
+            heartbeats++;
+        } else {
             onTheirWay.add(sent);
             bytesOnTheirWay += sent.bytes();
         }

@@ -6,6 +6,7 @@ import io.gq.raft.leader.AppendWindow.Sent;
 import io.gq.raft.transport.CommitNotice;
 import io.gq.raft.transport.PeerLink;
 import io.gq.raft.transport.PeerTransport;
+import io.gq.raft.transport.Support;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -58,7 +59,6 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     /** Where followers are quicker to stand than this a heartbeat is urgent. */
     private static final long TOGETHER_TIMEOUT_MIN_MS = 1_000;
 
-    private static final long DOWN_CHECK_MS = 500;
     private static final long SHORT_READ_MS = 5;
 
     private record Failure(Sent sent, IOException cause) {}
@@ -70,6 +70,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private final NodeId node;
     private final @Nullable Admission admission;
     private final PeerLink link;
+    private final Support support;
     private final boolean together;
     private final long commitDelayMs;
     private final AppenderTurns turns;
@@ -77,6 +78,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
     private final Queue<Object> inbox = new ConcurrentLinkedQueue<>();
     private volatile long callId;
+
+    /** The last request failed: the broker may be well, but its replica is closed. */
+    private volatile boolean failing;
 
     // of the turn
     private final AppendWindow window;
@@ -104,7 +108,8 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         this.node = PeerId.parse(follower.getId().toString()).node();
         this.admission = admission;
         this.link = transport.link(follower.getId(), division.getMemberId().getGroupId());
-        this.idle = new IdleFollower(this, link);
+        this.support = transport.support();
+        this.idle = new IdleFollower(this, link, transport);
         this.window = new AppendWindow(link.nanoTime());
         this.snapshot = new SnapshotRequest(
                 this,
@@ -172,6 +177,16 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         return !window.isEmpty();
     }
 
+    /** Whether the connection's pings stand for this group's heartbeats. Thread-safe. */
+    public boolean isSuspended() {
+        return idle.isSuspended();
+    }
+
+    /** Whether the follower's responses are merely late. Thread-safe. */
+    public boolean isSupported() {
+        return !failing && support.covers(getFollowerId(), link);
+    }
+
     @Override
     public void onRoom() {
         if (!idle.isSuspended()) {
@@ -235,8 +250,11 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (running && link.isUp()) {
             sendAll();
             suspendOrArm();
-        } else {
-            arm(running ? DOWN_CHECK_MS : IDLE_CHECK_MS); // the link tells when it is up
+        } else if (!running) {
+            arm(IDLE_CHECK_MS);
+        } // a link that is down tells when it is up
+        if (turns.isStopped()) {
+            idle.stop(); // the notice of stopAsync may have preceded what this turn has sent
         }
         noteDistance();
         return true;
@@ -249,9 +267,6 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             return;
         }
         timer.cancel();
-        if (turns.isStopped()) {
-            idle.stop(); // the notice of stopAsync may have preceded the suspension
-        }
     }
 
     /** The payload of an entry stays in memory until the entry is applied. */
@@ -285,7 +300,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                     && admission != null
                     && admission.mustWait(getFollower().getNextIndex());
             boolean onlyHeartbeat = holdingBack || snapshot.isOpen() || !window.hasRoom() || !link.hasRoom();
-            boolean heartbeatDue = getHeartbeatWaitTimeMs() <= 0;
+            boolean heartbeatDue = getHeartbeatWaitTimeMs() <= 0 && window.hasRoomForHeartbeat();
             boolean quiet = !more && !window.isProbing();
             if (quiet && readers.waitOn(node)) {
                 notifyReaders();
@@ -395,8 +410,12 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
     private void handle(Object event) {
         if (event instanceof Answer answer) {
+            failing = false;
+            window.ended(answer.sent());
             onAnswer(answer.sent(), answer.reply());
         } else if (event instanceof Failure failure) {
+            failing = true;
+            window.ended(failure.sent());
             onFailure(failure.sent(), failure.cause());
         } else if (event instanceof SnapshotRequest.Answer answer) {
             snapshot.onAnswer(answer);
@@ -588,7 +607,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (holdingBack) {
             return Admission.THROTTLE_POLL.toMillis();
         }
-        long wait = Math.max(1, getHeartbeatWaitTimeMs());
+        long wait = window.hasRoomForHeartbeat()
+                ? Math.max(1, getHeartbeatWaitTimeMs())
+                : getServer().properties().minRpcTimeoutMs();
         return commitNotice.waits() ? Math.min(wait, commitDelayMs) : wait;
     }
 

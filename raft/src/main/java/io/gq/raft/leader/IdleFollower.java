@@ -1,16 +1,19 @@
 package io.gq.raft.leader;
 
 import io.gq.raft.transport.PeerLink;
+import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.transport.Suspension;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Decides when a leader stops sending heartbeats to a follower. That is once the follower has accepted a heartbeat showing that every
- * member has committed the entire log. It has nothing more to learn then, not even how far it may purge. Used by one turn at a time,
+ * reachable member has committed the entire log. It has nothing more to learn then, not even how far it may purge. Used by one turn at a time,
  * except where noted.
  */
 final class IdleFollower implements Suspension.End {
@@ -18,6 +21,7 @@ final class IdleFollower implements Suspension.End {
 
     private final LogAppender appender;
     private final PeerLink link;
+    private final PeerTransport transport;
     private final UUID group;
 
     private long finalCallId = NONE;
@@ -25,9 +29,10 @@ final class IdleFollower implements Suspension.End {
     private boolean confirmed;
     private volatile boolean suspended;
 
-    IdleFollower(LogAppender appender, PeerLink link) {
+    IdleFollower(LogAppender appender, PeerLink link, PeerTransport transport) {
         this.appender = appender;
         this.link = link;
+        this.transport = transport;
         this.group = appender.getServer().getMemberId().getGroupId().getUuid();
     }
 
@@ -36,10 +41,18 @@ final class IdleFollower implements Suspension.End {
         boolean settled = request.getEntriesCount() == 0
                 && request.getPreviousLog().getIndex() == commit
                 && !request.getInitializing()
-                && request.getCommitInfosList().stream().allMatch(member -> member.getCommitIndex() == commit);
+                && request.getCommitInfosList().stream()
+                        .allMatch(member -> member.getCommitIndex() == commit || isDown(member));
         finalCallId = settled ? request.getServerRequest().getCallId() : NONE;
         finalIndex = commit;
         confirmed = false;
+    }
+
+    private boolean isDown(CommitInfoProto member) {
+        RaftServer.Division leader = appender.getServer();
+        RaftPeerId peer = RaftPeerId.valueOf(member.getServer().getId());
+        return !peer.equals(leader.getId())
+                && !transport.link(peer, leader.getMemberId().getGroupId()).isUp();
     }
 
     void accepted(AppendEntriesReplyProto reply) {

@@ -309,6 +309,15 @@ public final class GroupLog implements RaftLog {
         files.persist(vote);
     }
 
+    /** See {@link GroupLogFiles#voteStored}. */
+    public CompletableFuture<Void> voteStored() {
+        return files.voteStored();
+    }
+
+    public boolean votesWait() {
+        return files.votesWait();
+    }
+
     @Override
     public RaftStorageMetadata loadMetadata() {
         return files.getMetadata();

@@ -1,5 +1,8 @@
 package io.gq.raft.transport;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,13 +20,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the steps of all Raft groups in order of submission, on about as many threads as there are cores. Most steps take microseconds, so
  * waking a thread for each would cost more than the step. Any step may block, however, even on a later one. A monitor therefore checks
- * every {@value #TICK_MS} ms while there is work, and replaces the workers that are still in the same step. Thread-safe.
+ * every {@value #TICK_MS} ms while there is work, and replaces the workers that are blocked in the same step, or have computed for long. A worker
+ * that merely waits for a processor is not replaced, because more threads would only make it wait longer. Thread-safe.
  */
 final class GroupPool implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(GroupPool.class);
     private static final long TICK_MS = 2;
     private static final int EMPTY_TICKS_BEFORE_PARKING = 10;
     private static final long KEEP_ALIVE_S = 10;
+    private static final long COMPUTING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final ThreadMXBean JVM = ManagementFactory.getThreadMXBean();
 
     private final int parallelism;
     private final ThreadFactory threads;
@@ -81,7 +87,7 @@ final class GroupPool implements Executor {
         } else {
             worker = new Worker();
             try {
-                threads.newThread(worker).start();
+                worker.thread.start();
             } catch (OutOfMemoryError e) {
                 LOG.warn("cannot start a thread for Raft tasks, they wait for the next attempt", e);
                 return;
@@ -143,18 +149,39 @@ final class GroupPool implements Executor {
 
     /** Its fields are guarded by the pool's lock. */
     private final class Worker implements Runnable {
+        private final Thread thread = threads.newThread(this);
         private final Condition wakeUp = lock.newCondition();
+        private long cpuWhenSeenNanos;
         private boolean parked;
         private boolean inTask;
         private boolean seenInTask;
         private boolean stalled;
 
         private void tick() {
-            if (seenInTask && !stalled) {
+            if (!inTask || stalled) {
+                return;
+            }
+            if (!seenInTask) {
+                seenInTask = true;
+                cpuWhenSeenNanos = JVM.getThreadCpuTime(thread.getId());
+            } else if (!queue.isEmpty() && (isBlocked() || hasComputedLong())) {
                 stalled = true;
                 running--;
             }
-            seenInTask = inTask;
+        }
+
+        /** A thread in a file call counts as runnable, but is in native code. */
+        private boolean isBlocked() {
+            if (thread.getState() != Thread.State.RUNNABLE) {
+                return !lock.hasQueuedThread(thread);
+            }
+            ThreadInfo info = JVM.getThreadInfo(thread.getId());
+            return info != null && info.isInNative();
+        }
+
+        private boolean hasComputedLong() {
+            long cpuNanos = JVM.getThreadCpuTime(thread.getId());
+            return cpuNanos < 0 || cpuNanos - cpuWhenSeenNanos > COMPUTING_NANOS_MAX; // negative if it is not measured
         }
 
         @Override

@@ -41,10 +41,10 @@ public interface IoThreads {
     /** As {@link #inRound}, after the round's other steps have run and their output is flushed. */
     void afterRound(Runnable step);
 
-    /** Runs what syncs votes and terms. */
+    /** Runs the steps of elections that wait for the disk, because no write-ahead log takes their votes. */
     Executor votes();
 
-    /** Runs appends that change a replica's term or role. */
+    /** Runs appends that may block while they change a replica's term or role. */
     Executor waiting();
 
     /** Runs notices to install a snapshot, each of which waits a little for its copy. */

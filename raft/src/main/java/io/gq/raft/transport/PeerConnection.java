@@ -10,13 +10,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -28,7 +31,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.Empty;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -38,31 +40,36 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection of a peer to this server. The appends of a group enter its log one after the other, each as a step of the loop's round,
- * or in a pool if it is likely to wait. Votes and snapshots have pools of their own.
+ * or in a pool if it is likely to wait. So do votes; snapshots have a pool of their own.
  * Answers of whatever thread are gathered and leave together.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the connection
 final class PeerConnection extends FrameReader {
 
-    private interface Blocking {
-        MessageLite answer() throws IOException;
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
-    private final RaftServer server;
+    private final PeerServer server;
     private final ByteString self;
     private final Predicate<AppendEntriesRequestProto> mayWait;
     private final CommitNotice.Listener commits;
     private final Suspension.Followers followers;
     private final SuspendedGroups suspended;
     private final IoThreads threads;
+    private final Silence silence;
+    private final Predicate<ByteString> slow;
+    private final LongAdder voteRequests;
     private final Channel channel;
     private final Consumer<PeerConnection> onOver;
     /** Whose appends come here; a connection is one server's for all its life. */
     private volatile @Nullable ByteString sender;
     /** The appends behind the one that is entering its log, by group; of the event loop. */
     private final Map<ByteString, Queue<Append>> waiting = new HashMap<>();
+
+    /** The groups that the sender leads, as far as it has told. */
+    private final Set<ByteString> led = ConcurrentHashMap.newKeySet();
+
+    /** The requests other than appends that have not started yet. The sender waits only for the newest of each kind and group. */
+    private final Map<Subject, Request> queued = new ConcurrentHashMap<>();
 
     private final Queue<ByteBuf> answers = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean sending = new AtomicBoolean();
@@ -73,13 +80,23 @@ final class PeerConnection extends FrameReader {
         }
     }
 
-    /** @param onOver told, on the event loop, when it has ended and all that came has been handed to the server */
+    private record Subject(byte kind, ByteString group) {}
+
+    private record Request(long call, Async answer) {}
+
+    /**
+     * @param slow whether this broker or that of a peer lacks CPU
+     * @param onOver told, on the event loop, when it has ended and all that came has been handed to the server
+     */
     PeerConnection(
-            RaftServer server,
+            PeerServer server,
             Predicate<AppendEntriesRequestProto> mayWait,
             CommitNotice.Listener commits,
             Suspension.Followers followers,
             IoThreads threads,
+            Silence silence,
+            Predicate<ByteString> slow,
+            LongAdder voteRequests,
             Channel channel,
             Consumer<PeerConnection> onOver) {
         this.server = server;
@@ -87,8 +104,11 @@ final class PeerConnection extends FrameReader {
         this.mayWait = mayWait;
         this.commits = commits;
         this.followers = followers;
-        this.suspended = new SuspendedGroups(channel.eventLoop(), () -> {}, this::notifyResumed);
+        this.suspended = new SuspendedGroups(channel.eventLoop(), silence, () -> {}, this::notifyResumed);
         this.threads = threads;
+        this.silence = silence;
+        this.slow = slow;
+        this.voteRequests = voteRequests;
         this.channel = channel;
         this.onOver = onOver;
     }
@@ -99,6 +119,16 @@ final class PeerConnection extends FrameReader {
         return sender;
     }
 
+    /** Whether the group's appends from this leader arrive here. For any thread. */
+    boolean carries(RaftPeerId leader, RaftGroupId group) {
+        return leader.toByteString().equals(sender) && led.contains(group.toByteString()) && channel.isActive();
+    }
+
+    /** Counted from the first append on. */
+    Silence silence() {
+        return silence;
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
         context.write(Frame.hello());
@@ -107,12 +137,16 @@ final class PeerConnection extends FrameReader {
 
     @Override
     void onFrame(byte kind, long call, byte[] body) throws IOException {
+        silence.end();
+        suspended.heard();
         switch (kind) {
             case Frame.APPEND -> {
                 AppendEntriesRequestProto request = Frame.decode(AppendEntriesRequestProto.parser(), body);
                 if (isForUs(call, request.getServerRequest())) {
                     if (sender == null) {
-                        sender = request.getServerRequest().getRequestorId();
+                        ByteString leader = request.getServerRequest().getRequestorId();
+                        sender = leader;
+                        silence.watch(channel, () -> slow.test(leader), () -> {});
                     }
                     if (!suspended.isEmpty()) {
                         suspended.resume(RaftGroupId.valueOf(request.getServerRequest()
@@ -130,16 +164,24 @@ final class PeerConnection extends FrameReader {
                 }
             }
             case Frame.VOTE -> {
+                voteRequests.increment();
                 RequestVoteRequestProto request = Frame.decode(RequestVoteRequestProto.parser(), body);
-                block(threads.votes(), call, request.getServerRequest(), () -> server.requestVote(request));
+                enqueue(kind, request.getServerRequest(), new Request(call, () -> server.requestVoteAsync(request)));
             }
             case Frame.START_ELECTION -> {
                 StartLeaderElectionRequestProto request = Frame.decode(StartLeaderElectionRequestProto.parser(), body);
-                block(threads.votes(), call, request.getServerRequest(), () -> server.startLeaderElection(request));
+                enqueue(
+                        kind,
+                        request.getServerRequest(),
+                        new Request(
+                                call, () -> CompletableFuture.completedFuture(server.startLeaderElection(request))));
             }
             case Frame.INSTALL_SNAPSHOT -> {
                 InstallSnapshotRequestProto request = Frame.decode(InstallSnapshotRequestProto.parser(), body);
-                block(threads.notices(), call, request.getServerRequest(), () -> server.installSnapshot(request));
+                enqueue(
+                        kind,
+                        request.getServerRequest(),
+                        new Request(call, () -> CompletableFuture.completedFuture(server.installSnapshot(request))));
             }
             case Frame.COMMITS -> {
                 ByteString leader = sender;
@@ -149,7 +191,10 @@ final class PeerConnection extends FrameReader {
                 }
             }
             case Frame.SUSPEND -> suspend(Suspension.decode(body));
-            case Frame.RESUME -> suspended.resumeAndNotify(Suspension.decodeGroup(body));
+            case Frame.RESUME -> {
+                led.remove(ByteString.copyFrom(body));
+                suspended.resumeAndNotify(Suspension.decodeGroup(body));
+            }
             case Frame.PING -> {
                 suspended.alive();
                 finish(call, Empty.getDefaultInstance(), null);
@@ -187,6 +232,9 @@ final class PeerConnection extends FrameReader {
     }
 
     private void append(Append append) {
+        if (!led.contains(append.group())) {
+            led.add(append.group());
+        }
         Queue<Append> before = waiting.get(append.group());
         if (before != null) {
             before.add(append);
@@ -238,11 +286,11 @@ final class PeerConnection extends FrameReader {
         tellWhenOver();
     }
 
-    private interface Async<M> {
-        CompletableFuture<M> start() throws IOException;
+    private interface Async {
+        CompletableFuture<? extends MessageLite> start() throws IOException;
     }
 
-    private <M extends MessageLite> void answer(long call, Async<M> asked) {
+    private void answer(long call, Async asked) {
         try {
             CompletableFuture<?> unused =
                     asked.start().whenComplete((message, failure) -> finish(call, message, failure));
@@ -251,21 +299,34 @@ final class PeerConnection extends FrameReader {
         }
     }
 
-    private void block(Executor pool, long call, RaftRpcRequestProto request, Blocking blocking) {
-        if (!isForUs(call, request)) {
+    private void enqueue(byte kind, RaftRpcRequestProto header, Request request) {
+        if (!isForUs(request.call(), header)) {
+            return;
+        }
+        Executor executor = executor(kind, header);
+        Subject subject = new Subject(kind, header.getRaftGroupId().getId());
+        Request replaced = queued.put(subject, request);
+        if (replaced != null) {
+            finish(replaced.call(), null, new IOException("a later request has replaced this one"));
             return;
         }
         try {
-            pool.execute(() -> {
-                try {
-                    finish(call, blocking.answer(), null);
-                } catch (IOException | RuntimeException e) {
-                    finish(call, null, e);
+            executor.execute(() -> {
+                Request newest = Objects.requireNonNull(queued.remove(subject));
+                if (channel.isActive()) {
+                    answer(newest.call(), newest.answer());
                 }
             });
         } catch (RejectedExecutionException e) {
-            finish(call, null, new IOException("the server is stopping", e));
+            channel.close(); // the server is stopping
         }
+    }
+
+    private Executor executor(byte kind, RaftRpcRequestProto header) {
+        if (kind == Frame.INSTALL_SNAPSHOT) {
+            return threads.notices();
+        }
+        return server.voteMayWait(header) ? threads.votes() : threads::inRound;
     }
 
     private void finish(long call, @Nullable MessageLite message, @Nullable Throwable failure) {

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.com.google.protobuf.Empty;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -93,6 +94,8 @@ public final class PeerLink {
     private final PeerTls tls;
     private final Supplier<Bootstrap> connector;
     private final long silenceMaxMs;
+    private final Silence silence;
+    private final BooleanSupplier slow;
 
     private State state = State.DOWN;
     private volatile @Nullable Channel channel;
@@ -111,12 +114,15 @@ public final class PeerLink {
     private long nextCall;
     private long lastHeardNanos;
     private long retryMs = RETRY_FIRST_MS;
+    private boolean answeredSinceTick;
     private boolean flushPending;
     private boolean retryPending;
 
     /**
      * @param address where the peer listens now, not yet resolved; asked at each try
      * @param silenceMax how long a peer may owe answers without giving any
+     * @param tick the resolution of that time
+     * @param slow whether either broker lacks CPU
      */
     PeerLink(
             String name,
@@ -124,15 +130,19 @@ public final class PeerLink {
             Supplier<Optional<InetSocketAddress>> address,
             PeerTls tls,
             Supplier<Bootstrap> connector,
-            Duration silenceMax) {
+            Duration silenceMax,
+            Duration tick,
+            BooleanSupplier slow) {
         this.name = name;
         this.loop = loop;
         this.address = address;
         this.tls = tls;
         this.connector = connector;
         this.silenceMaxMs = silenceMax.toMillis();
+        this.silence = new Silence(tick);
+        this.slow = slow;
         this.suspended = new SuspendedGroups(
-                loop, this::ping, group -> writeNotice(Frame.RESUME, Suspension.encodeGroup(group)));
+                loop, silence, this::ping, group -> writeNotice(Frame.RESUME, Suspension.encodeGroup(group)));
     }
 
     /** The thread on which answers and events come. */
@@ -158,6 +168,11 @@ public final class PeerLink {
 
     public boolean isUp() {
         return channel != null;
+    }
+
+    /** Counts only while responses are due. */
+    Silence silence() {
+        return silence;
     }
 
     /** Keeps the connection up for this user. */
@@ -228,7 +243,7 @@ public final class PeerLink {
         onLoop(() -> suspended.remove(group, leader));
     }
 
-    /** Makes the follower start its election timer again, if the group is suspended there. */
+    /** Tells the follower that this server no longer leads the group, which ends its suspension and its {@link Support}. */
     public void resume(UUID group) {
         onLoop(() -> {
             suspended.resume(group);
@@ -301,7 +316,7 @@ public final class PeerLink {
             return;
         }
         if (due.isEmpty()) {
-            lastHeardNanos = nanoTime();
+            endSilence();
         }
         long call = nextCall++;
         ByteBuf frame;
@@ -400,29 +415,34 @@ public final class PeerLink {
         state = State.UP;
         channel = made;
         retryMs = RETRY_FIRST_MS;
-        lastHeardNanos = nanoTime();
+        endSilence();
         LOG.debug("raft link up link={} address={}", name, made.remoteAddress());
         for (Outgoing outgoing = held.poll(); outgoing != null; outgoing = held.poll()) {
             write(outgoing.kind(), outgoing.message(), outgoing.reply());
         }
-        watchSilence(made);
+        silence.watch(made, slow, () -> tick(made));
         List.copyOf(users).forEach(User::onRoom);
     }
 
-    private void watchSilence(Channel watched) {
-        loop.schedule(
-                () -> {
-                    if (watched.isActive()) {
-                        if (!due.isEmpty() && silentMs() > silenceMaxMs) {
-                            LOG.info("closing unresponsive raft link link={} silentMs={}", name, silentMs());
-                            watched.close();
-                        } else {
-                            watchSilence(watched);
-                        }
-                    }
-                },
-                Math.max(1, silenceMaxMs / 5),
-                TimeUnit.MILLISECONDS);
+    private void endSilence() {
+        lastHeardNanos = nanoTime();
+        silence.end();
+    }
+
+    /** A ping shows both ends that the connection works while its groups are stuck, if it has only a few. */
+    private void tick(Channel watched) {
+        boolean quiet = !answeredSinceTick;
+        answeredSinceTick = false;
+        if (due.isEmpty()) {
+            silence.end();
+        } else if (silence.ms() > silenceMaxMs) {
+            LOG.info("closing unresponsive raft link link={} silentMs={}", name, silentMs());
+            watched.close();
+            return;
+        }
+        if (quiet && takesSuspensions && suspended.isEmpty() && !(due.isEmpty() && users.isEmpty())) {
+            ping();
+        }
     }
 
     /** There is no connection: who waits is told, and it is tried again where somebody stays. */
@@ -513,7 +533,9 @@ public final class PeerLink {
 
         @Override
         void onFrame(byte kind, long call, byte[] body) throws IOException {
-            lastHeardNanos = nanoTime();
+            endSilence();
+            answeredSinceTick = true;
+            suspended.heard();
             if (kind == Frame.FEATURES) {
                 takesCommits = Frame.hasFeature(body, Frame.TAKES_COMMITS);
                 takesSuspensions = Frame.hasFeature(body, Frame.TAKES_SUSPENSIONS);

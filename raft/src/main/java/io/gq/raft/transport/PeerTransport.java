@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -38,7 +39,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -71,7 +71,7 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
      * @param name of the server's kind, for messages
      * @param bindPort 0 takes a free one
      * @param nodes the node of a peer id
-     * @param callTimeout of votes and other calls
+     * @param callTimeout of votes and other calls; a vote gets longer while it has {@link Support}
      * @param silenceMax how long a peer may owe answers without giving any
      */
     public record Setup(
@@ -83,18 +83,27 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
             PeerTls tls,
             IoThreads threads,
             Duration callTimeout,
-            Duration silenceMax) {}
+            Duration silenceMax,
+            Duration electionTimeoutMin) {
+
+        /** The resolution in which silence is measured. */
+        Duration tick() {
+            return Duration.ofMillis(Math.min(silenceMax.toMillis() / 5, electionTimeoutMin.toMillis() / 2));
+        }
+    }
 
     private record Lane(NodeId node, int number) {}
 
     private final Setup setup;
     private final RpcType type;
-    private final RaftServer server;
+    private final PeerServer server;
     private final Predicate<AppendEntriesRequestProto> mayWait;
     private final CommitNotice.Listener commits;
     private final Suspension.Followers followers;
     private final Map<Lane, PeerLink> links = new ConcurrentHashMap<>();
     private final Set<PeerConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Support support;
+    private final LongAdder voteRequests = new LongAdder();
     private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Runnable onAddresses = this::addressesChanged;
     private volatile @Nullable Channel listening;
@@ -107,7 +116,7 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
     public PeerTransport(
             Setup setup,
             RpcType type,
-            RaftServer server,
+            PeerServer server,
             Predicate<AppendEntriesRequestProto> mayWait,
             CommitNotice.Listener commits,
             Suspension.Followers followers) {
@@ -117,6 +126,16 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
         this.mayWait = mayWait;
         this.commits = commits;
         this.followers = followers;
+        this.support = new Support(setup.electionTimeoutMin(), setup.nodes(), connections);
+    }
+
+    public Support support() {
+        return support;
+    }
+
+    /** How many requests for a vote or a pre-vote have arrived. */
+    public long voteRequests() {
+        return voteRequests.sum();
     }
 
     private void addressesChanged() {
@@ -142,7 +161,16 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
                         accepted.add(channel);
                         setup.tls().addServer(channel);
                         PeerConnection connection = new PeerConnection(
-                                server, mayWait, commits, followers, setup.threads(), channel, connections::remove);
+                                server,
+                                mayWait,
+                                commits,
+                                followers,
+                                setup.threads(),
+                                new Silence(setup.tick()),
+                                peer -> support.isSlow(setup.nodes().apply(peer.toStringUtf8())),
+                                voteRequests,
+                                channel,
+                                connections::remove);
                         connections.add(connection);
                         channel.pipeline().addLast(connection);
                     }
@@ -205,7 +233,9 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
                         () -> setup.addresses().find(node),
                         setup.tls(),
                         setup.threads()::connector,
-                        setup.silenceMax()));
+                        setup.silenceMax(),
+                        setup.tick(),
+                        () -> support.isSlow(node)));
         if (closed) {
             link.close();
         }
@@ -267,7 +297,8 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
     private <M> CompletableFuture<M> call(
             RaftRpcRequestProto header, byte kind, MessageLite request, Parser<M> answers) {
         CompletableFuture<M> result = new CompletableFuture<>();
-        PeerLink link = calls(peer(header.getReplyId()));
+        RaftPeerId peer = peer(header.getReplyId());
+        PeerLink link = calls(peer);
         link.call(kind, request, new PeerLink.Reply() {
             @Override
             public void answered(byte[] body) {
@@ -283,13 +314,22 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
                 result.completeExceptionally(cause);
             }
         });
-        ScheduledFuture<?> timer = link.loop()
-                .schedule(
-                        () -> result.completeExceptionally(new TimeoutException()),
-                        setup.callTimeout().toMillis(),
-                        TimeUnit.MILLISECONDS);
-        CompletableFuture<?> unused = result.whenComplete((message, failure) -> timer.cancel(false));
+        expireLater(result, peer, link, kind == Frame.VOTE ? support.limitMs() : 0);
         return result;
+    }
+
+    /** A vote that is given up is still granted and synced, so a slow voter would work for nobody. */
+    private void expireLater(CompletableFuture<?> result, RaftPeerId peer, PeerLink link, long supportLeftMs) {
+        long timeoutMs = setup.callTimeout().toMillis();
+        Runnable expiry = () -> {
+            if (supportLeftMs > timeoutMs && support.covers(peer, link)) {
+                expireLater(result, peer, link, supportLeftMs - timeoutMs);
+            } else {
+                result.completeExceptionally(new TimeoutException());
+            }
+        };
+        ScheduledFuture<?> timer = link.loop().schedule(expiry, timeoutMs, TimeUnit.MILLISECONDS);
+        CompletableFuture<?> unused = result.whenComplete((message, failure) -> timer.cancel(false));
     }
 
     private static RaftPeerId peer(ByteString id) {

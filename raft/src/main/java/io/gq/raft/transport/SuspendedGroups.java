@@ -18,6 +18,7 @@ final class SuspendedGroups {
     private static final int SILENT_TICKS_MAX = 2;
 
     private final EventLoop loop;
+    private final Silence silence;
     private final Runnable onTick;
     private final Consumer<UUID> notifyPeer;
     private final Map<UUID, Suspension.End> groups = new HashMap<>();
@@ -28,8 +29,9 @@ final class SuspendedGroups {
      * @param onTick runs once per ping interval while any group is suspended
      * @param notifyPeer tells the other end that this one has resumed a group
      */
-    SuspendedGroups(EventLoop loop, Runnable onTick, Consumer<UUID> notifyPeer) {
+    SuspendedGroups(EventLoop loop, Silence silence, Runnable onTick, Consumer<UUID> notifyPeer) {
         this.loop = loop;
+        this.silence = silence;
         this.onTick = onTick;
         this.notifyPeer = notifyPeer;
     }
@@ -53,7 +55,7 @@ final class SuspendedGroups {
     }
 
     private void tick(int pingMs) {
-        if (silentTicks++ >= SILENT_TICKS_MAX) {
+        if (silentTicks++ >= SILENT_TICKS_MAX * silence.slowdown()) {
             List.copyOf(groups.keySet()).forEach(this::resumeAndNotify);
         }
         ticking = !groups.isEmpty();
@@ -63,9 +65,13 @@ final class SuspendedGroups {
         }
     }
 
+    /** Any frame has arrived. A ping may be queued behind many others. */
+    void heard() {
+        silentTicks = 0;
+    }
+
     /** A ping, or the response to one, has arrived. */
     void alive() {
-        silentTicks = 0;
         groups.values().forEach(Suspension.End::alive);
     }
 

@@ -40,6 +40,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
 
     private static final CompletableFuture<Boolean> LOGGED = CompletableFuture.completedFuture(true);
     private static final CompletableFuture<Boolean> NOT_LOGGED = CompletableFuture.completedFuture(false);
+    private static final CompletableFuture<Void> STORED = CompletableFuture.completedFuture(null);
 
     /** Larger writes of entries gain nothing from sharing a sync, and would delay the other groups. */
     private static final int LOGGED_BYTES_MAX = 128 << 10;
@@ -53,6 +54,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private final WriteAheadLog.Member member = this::syncAll;
 
     private volatile RaftStorageMetadata vote;
+    private volatile CompletableFuture<Void> voteStored = STORED;
     private volatile @Nullable IOException failure;
     private volatile boolean closed;
 
@@ -362,25 +364,49 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         return vote;
     }
 
-    /** The term and vote are durable when it returns. */
+    /** The term and vote are durable once {@link #voteStored} has completed. It waits for the disk only if {@link #votesWait}. */
     @Override
     public void persist(RaftStorageMetadata wanted) throws IOException {
         if (wanted.equals(vote)) {
             return;
         }
         change(() -> {
-            ByteBuffer content = VoteFile.encode(wanted);
-            boolean logged =
-                    wal.isEnabled() && wal.await(created) && wal.appendNow(WalRecord.vote(group, content), member);
-            if (!logged) {
-                if (isNew()) {
-                    writeUnwritten();
-                }
-                WholeFiles.replace(files, directory.resolve(VoteFile.NAME), content);
-            }
-            voteUnsynced = logged;
+            boolean logs = wal.isEnabled() && wal.await(created);
             vote = wanted;
+            voteUnsynced = true;
+            if (logs) {
+                voteStored = wal.append(List.of(WalRecord.vote(group, VoteFile.encode(wanted))), member)
+                        .thenCompose(this::afterLoggingVote);
+            } else {
+                storeVote();
+            }
         });
+    }
+
+    /** The files of a group that has failed are restored from what was logged until then, so a later record does not count. */
+    private CompletableFuture<Void> afterLoggingVote(boolean logged) {
+        return logged && failure == null ? STORED : wal.inBackground(() -> change(this::storeVote));
+    }
+
+    /** Whether {@link #persist} is likely to block. */
+    public boolean votesWait() {
+        return !wal.isEnabled() || !created.getNow(false);
+    }
+
+    /**
+     * Completes once every term and vote so far is durable. Until then, nothing that depends on them may be sent or stored. What is chained
+     * to it must be short and take no lock.
+     */
+    public CompletableFuture<Void> voteStored() {
+        return voteStored;
+    }
+
+    /** Makes the vote durable without the write-ahead log. */
+    private void storeVote() throws IOException {
+        if (isNew()) {
+            writeUnwritten();
+        }
+        writeVote();
     }
 
     private synchronized boolean isNew() {

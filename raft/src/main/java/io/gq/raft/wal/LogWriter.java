@@ -61,6 +61,7 @@ public final class LogWriter {
 
     private enum Progress {
         DONE,
+        AWAITS_VOTE,
         AWAITS_LOG,
         NEEDS_POOL
     }
@@ -187,6 +188,11 @@ public final class LogWriter {
         }
         try {
             Progress progress = failure == null ? advance(mayWait) : Progress.DONE;
+            if (progress == Progress.AWAITS_VOTE) {
+                CompletableFuture<?> unused =
+                        files.voteStored().whenCompleteAsync((stored, failed) -> shortStep(), threads.rounds());
+                return;
+            }
             if (progress == Progress.AWAITS_LOG) {
                 CompletableFuture<?> unused =
                         Objects.requireNonNull(logged).thenRunAsync(this::shortStep, threads.rounds());
@@ -224,6 +230,12 @@ public final class LogWriter {
             }
         }
         if (logged == null) {
+            // After a crash, entries without their term could be replaced by an earlier leader.
+            CompletableFuture<Void> vote = files.voteStored();
+            if (!vote.isDone()) {
+                return Progress.AWAITS_VOTE;
+            }
+            vote.join();
             if (!storePayloads(mayWait)) {
                 return Progress.NEEDS_POOL;
             }

@@ -8,6 +8,7 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.disk.SyncedEnds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -251,6 +252,19 @@ public final class WriteAheadLog implements AutoCloseable {
             writeBlock();
         }
         return logged.join();
+    }
+
+    /** Runs what a group has to do because this log did not take its records. */
+    CompletableFuture<Void> inBackground(GroupLogFiles.Change change) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        change.run();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                setup.slowWriter());
     }
 
     private void scheduleWrite() {

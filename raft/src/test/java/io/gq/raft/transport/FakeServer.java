@@ -8,7 +8,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
 
 /** The few methods of a Raft server that its transport calls; tests override them. */
 class FakeServer {
@@ -31,14 +30,16 @@ class FakeServer {
                 .build();
     }
 
-    RaftServer asRaftServer() {
-        return (RaftServer) Proxy.newProxyInstance(
-                RaftServer.class.getClassLoader(),
-                new Class<?>[] {RaftServer.class},
+    PeerServer asRaftServer() {
+        return (PeerServer) Proxy.newProxyInstance(
+                PeerServer.class.getClassLoader(),
+                new Class<?>[] {PeerServer.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "getId" -> id;
                     case "appendEntriesAsync" -> append((AppendEntriesRequestProto) arguments[0]);
-                    case "requestVote" -> vote((RequestVoteRequestProto) arguments[0]);
+                    case "requestVoteAsync" ->
+                        CompletableFuture.completedFuture(vote((RequestVoteRequestProto) arguments[0]));
+                    case "voteMayWait" -> true;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
     }

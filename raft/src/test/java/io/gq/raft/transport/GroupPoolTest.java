@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +43,36 @@ final class GroupPoolTest {
         return left == 0
                 ? 0
                 : CompletableFuture.supplyAsync(() -> 1 + depth(left - 1), pool).join();
+    }
+
+    @Test
+    void shouldReplaceWorkersThatComputeOrWaitInNativeCode() throws IOException {
+        Pipe pipe = Pipe.open();
+        AtomicBoolean done = new AtomicBoolean();
+        try (Pipe.SourceChannel source = pipe.source();
+                Pipe.SinkChannel unused = pipe.sink()) {
+            for (int i = 0; i < 2; i++) {
+                pool.execute(() -> {
+                    while (!done.get()) {
+                        Thread.onSpinWait();
+                    }
+                });
+            }
+            for (int i = 0; i < 2; i++) {
+                pool.execute(() -> readUntilClosed(source));
+            }
+
+            CompletableFuture.runAsync(() -> done.set(true), pool).join();
+        }
+        assertThat(threads).as("the monitor and five workers").hasSizeGreaterThanOrEqualTo(6);
+    }
+
+    private static void readUntilClosed(Pipe.SourceChannel source) {
+        try {
+            source.read(ByteBuffer.allocate(1));
+        } catch (IOException e) {
+            // the test has ended
+        }
     }
 
     @Test

@@ -46,7 +46,9 @@ final class PeerLinkTest {
                 () -> Optional.ofNullable(address.get()),
                 PeerTls.NONE,
                 threads::connector,
-                silenceMax);
+                silenceMax,
+                silenceMax.dividedBy(5),
+                () -> false);
     }
 
     /** What became of a request: its body, or the failure. */
@@ -179,6 +181,29 @@ final class PeerLinkTest {
                 assertThat(connection.ends()).isTrue();
             }
             peer.accept().hello().close();
+            link.close();
+        }
+    }
+
+    @Test
+    void shouldNotBlameThePeerForItsOwnPause() throws Exception {
+        try (RawPeer peer = new RawPeer()) {
+            address.set(peer.address());
+            PeerLink link = link(Duration.ofSeconds(2));
+            Result result = call(link);
+            try (RawPeer.Accepted connection = peer.accept().hello()) {
+                long call = connection.readCall();
+                threads.loop(0)
+                        .submit(() -> {
+                            Thread.sleep(2_500);
+                            return null;
+                        })
+                        .sync();
+                threads.loop(0).schedule(() -> {}, 10, TimeUnit.MILLISECONDS).sync(); // behind the overdue timer
+                connection.answer(call);
+
+                assertThat(result.get(20, TimeUnit.SECONDS)).isEmpty();
+            }
             link.close();
         }
     }

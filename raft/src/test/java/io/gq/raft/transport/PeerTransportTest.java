@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.core.NodeId;
+import io.gq.core.replication.BrokerHealth;
 import io.gq.raft.PeerRpcType;
 import io.gq.testing.TestCertificates;
 import io.netty.handler.ssl.ClientAuth;
@@ -28,6 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -55,6 +58,7 @@ final class PeerTransportTest {
     private final Map<NodeId, InetSocketAddress> book = new ConcurrentHashMap<>();
     private final List<PeerTransport> open = new ArrayList<>();
     private final List<String> told = new CopyOnWriteArrayList<>();
+    private Duration callTimeout = Duration.ofSeconds(20);
 
     @AfterEach
     void close() {
@@ -85,8 +89,9 @@ final class PeerTransportTest {
                         peer -> new NodeId(Integer.parseInt(peer)),
                         tls,
                         threads,
+                        callTimeout,
                         Duration.ofSeconds(20),
-                        Duration.ofSeconds(20)),
+                        Duration.ofSeconds(2)),
                 new PeerRpcType(),
                 server.asRaftServer(),
                 mayWait,
@@ -188,6 +193,50 @@ final class PeerTransportTest {
                 .as("nobody knows where 3 is")
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("is not known");
+    }
+
+    /** Takes every thread for votes until it is released. */
+    private CompletableFuture<Boolean> blockVotes() {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        for (int i = 0; i < IoThreads.VOTE_THREADS; i++) {
+            threads.votes().execute(released::join);
+        }
+        return released;
+    }
+
+    @Test
+    void shouldKeepOnlyTheNewestWaitingVoteRequestOfAGroup() throws Exception {
+        PeerTransport first = start(new FakeServer("1"), "1");
+        start(new FakeServer("2"), "2");
+        CompletableFuture<Boolean> released = blockVotes();
+
+        var older = first.requestVoteAsync(vote("2", 7));
+        var newer = first.requestVoteAsync(vote("2", 8));
+
+        try {
+            assertThatThrownBy(older::join).hasMessageContaining("a later request has replaced this one");
+        } finally {
+            released.complete(true);
+        }
+        assertThat(newer.join().getTerm()).isEqualTo(8);
+    }
+
+    @Test
+    void shouldWaitForASlowVoterOnlyWhileItIsAlive() throws Exception {
+        callTimeout = Duration.ofMillis(50);
+        PeerTransport first = start(new FakeServer("1"), "1");
+        start(new FakeServer("2"), "2");
+        await().ignoreExceptions().until(() -> first.requestVote(vote("2", 1)) != null);
+        AtomicInteger timeouts = new AtomicInteger();
+        first.support().judgeBy(node -> timeouts.incrementAndGet() <= 10 ? BrokerHealth.ALIVE : BrokerHealth.DEAD);
+        CompletableFuture<Boolean> released = blockVotes();
+
+        try {
+            assertThatThrownBy(first.requestVoteAsync(vote("2", 7))::join).hasCauseInstanceOf(TimeoutException.class);
+        } finally {
+            released.complete(true);
+        }
+        assertThat(timeouts).hasValueGreaterThan(10);
     }
 
     @Test

@@ -134,7 +134,8 @@ final class SimulatedGroupLog {
     private void vote() throws IOException {
         RaftStorageMetadata next = RaftStorageMetadata.valueOf(++lastTerm, RaftPeerId.valueOf(seeds.word(1, 5)));
         files.persist(next);
-        vote = next;
+        CompletableFuture<?> unused =
+                files.voteStored().thenRun(() -> vote = next.getTerm() > vote.getTerm() ? next : vote);
     }
 
     private void append() throws IOException {

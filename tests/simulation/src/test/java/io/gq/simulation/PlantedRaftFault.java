@@ -30,9 +30,14 @@ enum PlantedRaftFault {
             "false",
             "Two leaders"),
     VOTE_IS_SENT_BEFORE_ITS_SYNC(
-            "io/gq/raft/wal/GroupLogFiles",
-            "wal.appendNow(WalRecord.vote(group, content), member)",
-            "wal.append(List.of(WalRecord.vote(group, content)), member) != null",
+            "io/gq/raft/GatedServer",
+            "return afterVote(division, reply);",
+            "return CompletableFuture.completedFuture(reply);",
+            "Lost vote|Two votes"),
+    VOTES_ARE_REQUESTED_BEFORE_THE_CANDIDATES_SYNC(
+            "org/apache/ratis/server/impl/PooledElection",
+            "log.voteStored()",
+            "CompletableFuture.completedFuture(null)",
             "Lost vote|Two votes"),
     LOST_END_OF_THE_WRITE_AHEAD_LOG_GOES_UNNOTICED(
             "io/gq/raft/wal/WalEvidence", "content.damage().ifPresent(damage::add);", "", "Lost entry|Lost vote"),

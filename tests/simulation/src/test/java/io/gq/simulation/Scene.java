@@ -231,6 +231,13 @@ final class Scene {
         return cluster.claimedLeaders(partition).get(0);
     }
 
+    /** Those of the brokers, in the order of their ids. */
+    List<SimulatedProcess> processes() {
+        return cluster.machines().all().stream()
+                .map(machine -> machine.process().orElseThrow())
+                .toList();
+    }
+
     /** Those between the broker and the others. */
     List<Link> links(int node) {
         List<Link> links = new ArrayList<>();

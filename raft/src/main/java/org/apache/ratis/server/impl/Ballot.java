@@ -16,7 +16,6 @@ final class Ballot {
     enum Verdict {
         WON,
         LOST,
-        UNDECIDED,
         /** A member has responded that this replica is no longer a member. */
         DISMISSED
     }
@@ -87,19 +86,15 @@ final class Ballot {
         return ifComplete();
     }
 
-    synchronized @Nullable Result expire() {
-        return end(members.majorityRejectVotes(denied) ? Verdict.LOST : Verdict.UNDECIDED);
-    }
-
     private @Nullable Result ifComplete() {
-        return outstanding > 0 ? null : end(Verdict.LOST);
+        return outstanding > 0 ? null : end();
     }
 
     /** The only voter of a group that is gaining its second has every committed entry, and nobody can win without its vote. */
-    private @Nullable Result end(Verdict otherwise) {
+    private @Nullable Result end() {
         boolean won = !isLeaving()
                 && (members.hasMajority(granted, self) || (members.isSingleMode(self) && denied.isEmpty()));
-        return decide(won ? Verdict.WON : otherwise, term);
+        return decide(won ? Verdict.WON : Verdict.LOST, term);
     }
 
     private @Nullable Result decide(Verdict verdict, long highestTerm) {

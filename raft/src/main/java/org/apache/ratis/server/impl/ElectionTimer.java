@@ -1,14 +1,19 @@
 package org.apache.ratis.server.impl;
 
 import io.gq.core.time.Scheduler;
+import io.gq.raft.transport.PeerTransport;
+import io.gq.raft.transport.Support;
 import io.gq.raft.transport.Suspension;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
@@ -17,13 +22,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a follower a candidate when its leader has been silent for an election timeout, as {@link FollowerState} does in a thread. */
+/**
+ * Makes a follower a candidate when its leader has been silent for an election timeout, as {@link FollowerState} does in a thread. Unlike
+ * that one, it waits while the leader has {@link Support}, while a majority is dead, and for a place in the {@link ElectionWindow}.
+ */
 final class ElectionTimer extends FollowerState {
 
     private static final Logger LOG = LoggerFactory.getLogger(ElectionTimer.class);
 
     private final RaftServerImpl server;
     private final GroupRuntime runtime;
+    private final ElectionWindow window;
+    private final Support support;
     private final AtomicInteger appends = new AtomicInteger();
     private volatile Timestamp heard = Timestamp.currentTime();
     private volatile boolean running = true;
@@ -34,6 +44,11 @@ final class ElectionTimer extends FollowerState {
      */
     private volatile boolean deposed;
 
+    /** How long the timer has postponed an election since the leader was heard. Unlike a clock, it skips pauses of the process. */
+    private volatile long postponedMs;
+
+    private volatile ElectionWindow.@Nullable Waiter waiter;
+
     private final Object lock = new Object();
     private Scheduler.@Nullable Cancellable next;
 
@@ -43,10 +58,12 @@ final class ElectionTimer extends FollowerState {
     /** Set while the timer is suspended: notifies the leader's connection. */
     private volatile @Nullable Runnable resumed;
 
-    ElectionTimer(RaftServerImpl server, Object reason, GroupRuntime runtime, boolean deposed) {
+    ElectionTimer(RaftServerImpl server, Object reason, GroupRuntime runtime, ElectionWindow window, boolean deposed) {
         super(server, reason);
         this.server = server;
         this.runtime = runtime;
+        this.window = window;
+        this.support = ((PeerTransport) server.getServerRpc()).support();
         this.deposed = deposed;
     }
 
@@ -58,6 +75,9 @@ final class ElectionTimer extends FollowerState {
     void updateLastRpcTime(UpdateType type) {
         heard = Timestamp.currentTime();
         type.update(appends);
+        if (postponedMs != 0 && type != UpdateType.REQUEST_VOTE) {
+            postponedMs = 0;
+        }
         boolean preVote = type == UpdateType.REQUEST_VOTE && server.getState().getVotedFor() == null;
         if (deposed && !preVote) {
             deposed = false;
@@ -131,7 +151,28 @@ final class ElectionTimer extends FollowerState {
 
     @Override
     boolean isCurrentLeaderValid() {
-        return heard.elapsedTime().compareTo(server.properties().minRpcTimeout()) < 0;
+        return heard.elapsedTime().compareTo(server.properties().minRpcTimeout()) < 0 || isLeaderSupported();
+    }
+
+    private boolean isLeaderSupported() {
+        RaftPeerId leader = server.getState().getLeaderId();
+        return leader != null
+                && postponedMs < support.limitMs()
+                && support.coversLeader(leader, server.getMemberId().getGroupId());
+    }
+
+    /** The mesh may be wrong, so this has the same limit as support. */
+    private boolean isHopeless() {
+        RaftConfigurationImpl members = server.getRaftConf();
+        List<RaftPeerId> others = members.getOtherPeers(server.getId()).stream()
+                .map(RaftPeer::getId)
+                .toList();
+        List<RaftPeerId> living =
+                others.stream().filter(peer -> !support.isDead(peer)).toList();
+        return living.size() < others.size()
+                && !members.hasMajority(living, server.getId())
+                && !members.isSingleMode(server.getId())
+                && postponedMs < support.limitMs();
     }
 
     @Override
@@ -145,6 +186,10 @@ final class ElectionTimer extends FollowerState {
         running = false;
         disarm();
         endSuspension().run();
+        ElectionWindow.Waiter waiting = waiter;
+        if (waiting != null) {
+            window.leave(waiting);
+        }
         return CompletableFuture.completedFuture(null);
     }
 
@@ -187,11 +232,41 @@ final class ElectionTimer extends FollowerState {
         }
         // A process that was paused has not listened.
         boolean late = dueAt.elapsedTime().compareTo(server.getSleepDeviationThreshold()) > 0;
-        if (late || !isSilent(timeout)) {
+        // The first timeout is shorter than the interval of a leader's heartbeats.
+        boolean outdated = server.getState().getLeaderId() != null
+                && timeout.compareTo(server.properties().minRpcTimeout()) < 0;
+        if (late || outdated || !isSilent(timeout)) {
             arm();
-        } else {
-            runtime.execute(() -> stand(timeout));
+        } else if (isLeaderSupported()) {
+            long heartbeatMs = Math.max(1, server.properties().minRpcTimeoutMs() / 2);
+            postponed(heartbeatMs);
+            arm(timeout, heartbeatMs);
+        } else if (waiter == null) {
+            awaitPlace(timeout);
         }
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // a lost reset only shortens the support
+    private void postponed(long ms) {
+        postponedMs += ms;
+    }
+
+    private void awaitPlace(TimeDuration timeout) {
+        ElectionWindow.Waiter campaign = new ElectionWindow.Waiter() {
+            @Override
+            public void admitted() {
+                runtime.executeUnlessStopping(() -> {
+                    waiter = null;
+                    try {
+                        stand(timeout);
+                    } finally {
+                        window.leave(this);
+                    }
+                });
+            }
+        };
+        waiter = campaign;
+        window.await(campaign);
     }
 
     private boolean follows() {
@@ -211,9 +286,13 @@ final class ElectionTimer extends FollowerState {
                     if (running && isSilent(timeout)) {
                         server.getState().setLeader(null, "election timeout of a learner");
                     }
-                } else if (isSilent(timeout) && running && server.getInfo().isFollower() && server.isRunning()) {
-                    server.changeToCandidate(false);
-                    return;
+                } else if (isSilent(timeout) && follows() && server.isRunning() && !isLeaderSupported()) {
+                    if (!isHopeless()) {
+                        server.changeToCandidate(false);
+                        return;
+                    }
+                    postponed(timeout.toLong(TimeUnit.MILLISECONDS));
+                    server.getState().setLeader(null, "election timeout without a majority");
                 }
             }
         } catch (RuntimeException e) {

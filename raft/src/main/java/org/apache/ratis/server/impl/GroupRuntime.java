@@ -2,6 +2,7 @@ package org.apache.ratis.server.impl;
 
 import io.gq.core.time.Scheduler;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /** Runs the steps of all groups, now or later. */
 final class GroupRuntime implements Executor {
@@ -25,6 +26,15 @@ final class GroupRuntime implements Executor {
     @Override
     public void execute(Runnable step) {
         pool.execute(() -> SerialStep.runWithFollowing(step));
+    }
+
+    /** As {@link #execute}, for a caller that must not fail because of another group's task. */
+    void executeUnlessStopping(Runnable step) {
+        try {
+            execute(step);
+        } catch (RejectedExecutionException e) {
+            // the process is stopping
+        }
     }
 
     Executor rounds() {

@@ -25,6 +25,7 @@ public final class PooledDivision {
             UpdatedMachine machine,
             VotingRights.Origin origin,
             IoThreads threads,
+            ElectionWindow elections,
             Scheduler scheduler) {
         RaftServerImpl server = (RaftServerImpl) division;
         GroupRuntime runtime = new GroupRuntime(threads.groups(), threads::inRound, scheduler);
@@ -33,7 +34,7 @@ public final class PooledDivision {
         try {
             ((ExecutorService) RatisInternals.value(server, "serverExecutor")).shutdown();
             RatisInternals.set(server, "serverExecutor", new GroupTasks(runtime));
-            RatisInternals.set(server, "role", new PooledRole(server.getId(), runtime, origin));
+            RatisInternals.set(server, "role", new PooledRole(server.getId(), runtime, elections, origin));
             RatisInternals.set(server.getState(), "stateMachineUpdater", updater);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("unsupported Ratis version; gq requires 3.3.0", e);

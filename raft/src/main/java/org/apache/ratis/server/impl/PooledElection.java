@@ -1,11 +1,9 @@
 package org.apache.ratis.server.impl;
 
-import io.gq.core.time.Scheduler;
+import io.gq.raft.log.GroupLog;
 import io.gq.raft.transport.PeerTransport;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.impl.LeaderElection.ConfAndTerm;
@@ -17,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A candidate's rounds of voting. Ratis' own election blocks one thread and starts another for each voter, which delays a failover of many
- * groups. Here no thread waits: the response that decides a round starts the next step in the pool.
+ * groups. Here no thread waits: the response that decides a round starts the next step, on its event loop if the write-ahead log takes
+ * the votes. A round has no timer, because each of its requests ends by itself.
  *
  * <p>The role is checked and changed under one hold of the server's monitor. Otherwise a replica that has learned of a later term and
  * campaigns again could lead a term in which it was not elected.
@@ -31,14 +30,17 @@ final class PooledElection {
 
     private final RaftServerImpl server;
     private final GroupRuntime runtime;
+    private final ElectionWindow window;
+    private final GroupLog log;
     private final @Nullable ConfAndTerm forcedRound;
     private volatile boolean over;
-    private volatile Scheduler.Cancellable timeout = () -> {};
 
-    /** @param force whether to skip the pre-vote, in which case the new term is durable on return */
-    PooledElection(RaftServerImpl server, GroupRuntime runtime, boolean force) {
+    /** @param force whether to skip the pre-vote, in which case the new term has begun on return */
+    PooledElection(RaftServerImpl server, GroupRuntime runtime, ElectionWindow window, boolean force) {
         this.server = server;
         this.runtime = runtime;
+        this.window = window;
+        this.log = (GroupLog) server.getRaftLog();
         try {
             this.forcedRound = force ? server.getState().initElection(Phase.ELECTION) : null;
         } catch (IOException e) {
@@ -48,8 +50,11 @@ final class PooledElection {
 
     /** Called under the server's monitor. */
     void start() {
-        if (forcedRound == null) {
-            inPool(() -> startRound(Phase.PRE_VOTE));
+        window.enter(this);
+        if (!server.getInfo().isAlive()) { // closing takes no monitor, so it may have stopped this election already
+            stop();
+        } else if (forcedRound == null) {
+            next(() -> startRound(Phase.PRE_VOTE));
         } else {
             ask(Phase.ELECTION, forcedRound);
         }
@@ -58,7 +63,7 @@ final class PooledElection {
     /** The server takes another role, or closes. */
     void stop() {
         over = true;
-        timeout.cancel();
+        window.leave(this);
     }
 
     private boolean isRunning() {
@@ -73,17 +78,21 @@ final class PooledElection {
         }
     }
 
+    /** Neither a request nor a victory may precede the sync of the term and the candidate's own vote. */
     private void ask(Phase phase, ConfAndTerm round) {
         Ballot ballot = new Ballot(
                 server.getId(), round.getConf(), phase, round.getTerm(), VotingRights.countsEmptyLogs(server));
+        TermIndex last = server.getState().getLastEntry();
+        CompletableFuture<?> unused =
+                log.voteStored().thenRunAsync(() -> run(() -> send(phase, round, ballot, last)), runtime.rounds());
+    }
+
+    private void send(Phase phase, ConfAndTerm round, Ballot ballot, @Nullable TermIndex last) {
         Ballot.Result immediate = ballot.open();
-        if (immediate != null) {
+        if (immediate != null || over) {
             report(phase, round, immediate);
             return;
         }
-        Duration patience = Duration.ofMillis(server.getRandomElectionTimeout().toLong(TimeUnit.MILLISECONDS));
-        timeout = runtime.scheduler().after(patience, () -> report(phase, round, ballot.expire()));
-        TermIndex last = server.getState().getLastEntry();
         for (RaftPeer voter : round.getConf().getOtherPeers(server.getId())) {
             RequestVoteRequestProto request = ServerProtoUtils.toRequestVoteRequestProto(
                     server.getMemberId(), voter.getId(), round.getTerm(), last, phase == Phase.PRE_VOTE);
@@ -103,7 +112,7 @@ final class PooledElection {
 
     private void report(Phase phase, ConfAndTerm round, Ballot.@Nullable Result result) {
         if (result != null && !over) {
-            inPool(() -> conclude(phase, round.getTerm(), result));
+            next(() -> conclude(phase, round.getTerm(), result));
         }
     }
 
@@ -112,7 +121,6 @@ final class PooledElection {
             if (!isRunning() || server.getState().getCurrentTerm() != term) {
                 return;
             }
-            timeout.cancel();
             switch (result.verdict()) {
                 case WON -> {
                     if (phase == Phase.PRE_VOTE) {
@@ -125,8 +133,8 @@ final class PooledElection {
                     CompletableFuture<?> unused =
                             server.changeToFollowerAndPersistMetadata(result.term(), false, result);
                 }
-                case UNDECIDED -> startRound(forcedRound == null ? Phase.PRE_VOTE : Phase.ELECTION);
-                case DISMISSED -> inPool(this::leaveGroup); // closing waits for steps that need the monitor
+                case DISMISSED ->
+                    runtime.execute(() -> run(this::leaveGroup)); // closing waits for steps that need the monitor
             }
         }
     }
@@ -136,15 +144,18 @@ final class PooledElection {
         server.getStateMachine().event().notifyServerShutdown(server.getRoleInfoProto(), false);
     }
 
-    private void inPool(Step step) {
-        runtime.execute(() -> {
-            try {
-                step.run();
-            } catch (IOException | RuntimeException e) {
-                if (server.getInfo().isAlive()) {
-                    LOG.error("election failed group={}", server.getMemberId(), e);
-                }
+    private void next(Step step) {
+        (log.votesWait() ? runtime : runtime.rounds()).execute(() -> run(step));
+    }
+
+    private void run(Step step) {
+        try {
+            step.run();
+        } catch (IOException | RuntimeException e) {
+            window.leave(this);
+            if (server.getInfo().isAlive()) {
+                LOG.error("election failed group={}", server.getMemberId(), e);
             }
-        });
+        }
     }
 }

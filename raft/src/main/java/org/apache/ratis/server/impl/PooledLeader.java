@@ -1,6 +1,8 @@
 package org.apache.ratis.server.impl;
 
 import io.gq.raft.internals.RatisInternals;
+import io.gq.raft.leader.GroupAppender;
+import io.gq.raft.transport.PeerTransport;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -10,10 +12,12 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
@@ -50,6 +54,9 @@ final class PooledLeader extends LeaderStateImpl {
     /** Whether an appender has taken a turn since the last check. Those of an idle group take none. */
     private volatile boolean active;
 
+    /** How long no majority has responded, in the intervals of the checks. Unlike a clock, it skips pauses of the process. */
+    private volatile long unansweredMs;
+
     PooledLeader(RaftServerImpl server, GroupRuntime runtime) {
         super(server);
         this.server = server;
@@ -58,6 +65,7 @@ final class PooledLeader extends LeaderStateImpl {
         this.events = events();
         this.appenders = (SenderList) kept("senders");
         this.logsCommits = (Boolean) kept("logMetadataEnabled");
+        this.prepared = server.getRaftConf().isStable(); // there is only a joint configuration to prepare for
     }
 
     private static MethodHandle step(String name) {
@@ -89,7 +97,11 @@ final class PooledLeader extends LeaderStateImpl {
     @Override
     void start() {
         ((MemoizedSupplier<?>) kept("startupLogEntry")).get(); // appends the term's first entry
-        serialStep.wake();
+        if (prepared) {
+            serialStep.wakeSoon();
+        } else {
+            serialStep.wake();
+        }
         getLogAppenders().forEach(LogAppender::start);
         if (!server.getInfo().isAlive()) { // closing takes no monitor, so it may have found no leader to stop
             CompletableFuture<?> unused = server.getRole().shutdownLeaderState(true);
@@ -112,7 +124,15 @@ final class PooledLeader extends LeaderStateImpl {
     /** Ratis would also serve watch requests, which gq does not make, and wake every appender. */
     @Override
     public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
-        follower.updateCommitIndex(commitIndex);
+        if (follower.updateCommitIndex(commitIndex)
+                && commitIndex == server.getRaftLog().getLastCommittedIndex()) {
+            // Those that were suspended while this follower was down have yet to learn that they may purge.
+            for (LogAppender appender : appenders) {
+                if (((GroupAppender) appender).isSuspended()) {
+                    appender.notifyLogAppender();
+                }
+            }
+        }
     }
 
     /** Followers need the members' commit indexes only to purge their logs, so most appends with entries omit them. */
@@ -185,9 +205,6 @@ final class PooledLeader extends LeaderStateImpl {
 
     @Override
     void submitStepDownEvent(long term, StepDownReason reason) {
-        if (reason == StepDownReason.JVM_PAUSE && server.getRaftConf().isSingleton()) {
-            return; // no other replica can have been elected during the pause
-        }
         super.submitStepDownEvent(term, reason);
         serialStep.wake();
     }
@@ -239,8 +256,9 @@ final class PooledLeader extends LeaderStateImpl {
         }
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one check runs at a time
     private void check() {
-        boolean again = active || inStagingState();
+        boolean again = active || inStagingState() || !hasMajority(GroupAppender::isSuspended);
         active = false;
         checkScheduled.set(false);
         if (!isRunning()) {
@@ -249,10 +267,31 @@ final class PooledLeader extends LeaderStateImpl {
         if (again) {
             scheduleCheck();
         }
-        if (inStagingState() || getLogAppenders().anyMatch(this::isSilent)) {
+        unansweredMs = hasMajority(appender -> !isSilent(appender)) ? 0 : unansweredMs + server.getMaxTimeoutMs();
+        if (inStagingState() || !isSupported()) {
             checkDue = true;
             serialStep.wake();
         }
+    }
+
+    /** Ratis steps down unless a majority has responded within the election timeout. */
+    @Override
+    public boolean checkLeadership() {
+        return (isRunning() && isSupported()) || super.checkLeadership();
+    }
+
+    private boolean isSupported() {
+        boolean patient = unansweredMs
+                <= ((PeerTransport) server.getServerRpc()).support().limitMs();
+        return hasMajority(appender -> !isSilent(appender) || (patient && appender.isSupported()));
+    }
+
+    private boolean hasMajority(Predicate<GroupAppender> counts) {
+        List<RaftPeerId> counted = getLogAppenders()
+                .filter(appender -> counts.test((GroupAppender) appender))
+                .map(LogAppender::getFollowerId)
+                .toList();
+        return server.getRaftConf().hasMajority(counted, server.getId());
     }
 
     private boolean isSilent(LogAppender appender) {

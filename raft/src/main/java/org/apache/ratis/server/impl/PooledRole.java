@@ -12,6 +12,7 @@ import org.apache.ratis.util.Preconditions;
 final class PooledRole extends RoleInfo {
 
     private final GroupRuntime runtime;
+    private final ElectionWindow window;
     private final VotingRights.Origin origin;
     private final AtomicReference<PooledLeader> leader = new AtomicReference<>();
     private final AtomicReference<ElectionTimer> follower = new AtomicReference<>();
@@ -21,9 +22,10 @@ final class PooledRole extends RoleInfo {
     /** Whether this replica has led, and has not stopped being {@link ElectionTimer#isDeposed deposed} since. It outlasts a pre-vote. */
     private volatile boolean led;
 
-    PooledRole(RaftPeerId id, GroupRuntime runtime, VotingRights.Origin origin) {
+    PooledRole(RaftPeerId id, GroupRuntime runtime, ElectionWindow window, VotingRights.Origin origin) {
         super(id);
         this.runtime = runtime;
+        this.window = window;
         this.origin = origin;
     }
 
@@ -75,7 +77,8 @@ final class PooledRole extends RoleInfo {
     @Override
     void startFollowerState(RaftServerImpl server, Object reason) {
         boolean deposed = led && server.getState().getVotedFor() == null;
-        begin(follower, new ElectionTimer(server, reason, runtime, deposed)).start();
+        begin(follower, new ElectionTimer(server, reason, runtime, window, deposed))
+                .start();
     }
 
     @Override
@@ -89,7 +92,7 @@ final class PooledRole extends RoleInfo {
     void startLeaderElection(RaftServerImpl server, boolean force) {
         if (!electionsPaused && !VotingRights.isSuspended(server)) {
             boolean canWin = server.getRaftConf().containsInConf(server.getId());
-            begin(candidate, new PooledElection(server, runtime, force && canWin))
+            begin(candidate, new PooledElection(server, runtime, window, force && canWin))
                     .start();
         }
     }

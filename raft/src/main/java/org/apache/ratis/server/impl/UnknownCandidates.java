@@ -19,7 +19,7 @@ public final class UnknownCandidates {
 
     private UnknownCandidates() {}
 
-    /** Returns null if Ratis has to decide. The vote is durable on return. */
+    /** Returns null if Ratis has to decide. */
     public static @Nullable RequestVoteReplyProto tryVote(RaftServer.Division division, RequestVoteRequestProto request)
             throws IOException {
         RaftServerImpl server = (RaftServerImpl) division;

@@ -29,7 +29,7 @@ final class BallotTest {
         assertThat(ballot.count(id(2), vote(true))).isNull();
         assertThat(ballot.count(id(3), vote(true))).isEqualTo(WON);
         assertThat(ballot.count(id(4), vote(true))).isNull();
-        assertThat(ballot.expire()).isNull();
+        assertThat(ballot.failed()).isNull();
     }
 
     @Test
@@ -44,12 +44,11 @@ final class BallotTest {
     }
 
     @Test
-    void shouldRemainUndecidedWhileAVoterIsSilent() {
+    void shouldWaitForTheLastVoterAfterAnotherHasFailed() {
         Ballot ballot = ballot(members(1, 2, 3));
         assertThat(ballot.failed()).isNull();
 
-        assertThat(ballot.expire()).isEqualTo(new Result(Verdict.UNDECIDED, TERM));
-        assertThat(ballot.count(id(2), vote(true))).isNull();
+        assertThat(ballot.count(id(2), vote(true))).isEqualTo(new Result(Verdict.WON, TERM));
     }
 
     @Test
@@ -127,7 +126,7 @@ final class BallotTest {
         assertThat(led.count(
                         id(4), vote(false).toBuilder().setShouldShutdown(true).build()))
                 .isEqualTo(new Result(Verdict.DISMISSED, TERM));
-        assertThat(leaderless.expire()).isEqualTo(LOST);
+        assertThat(leaderless.failed()).isEqualTo(LOST);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.BrokerHealth;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.LogTail;
@@ -106,6 +107,8 @@ final class LedgerServer implements Machine.Program, StateMachineFactory, Payloa
         files.createDirectories(STARTED);
         host = started;
         process.onExit(() -> host = null);
+        // The worst mesh there can be: it supports every leader, whatever happens to it.
+        started.judgeBrokersBy(other -> BrokerHealth.ALIVE);
         Map<GroupId, ReplicaKeeper> keepers = new HashMap<>();
         process.every(RECONCILE_INTERVAL, () -> {
             for (LedgerGroup group : cluster.groups) {

@@ -104,6 +104,7 @@ final class Rounds implements Executor {
         for (int left = queue.size(); left > 0 && !queue.isEmpty(); left--) {
             progress++;
             SimulatedIoThreads.runUnlessRejected(queue.remove());
+            process.checkInvariantNow(); // one round can flush an entry, acknowledge it and truncate it
         }
         progress++;
         standingIn = false;

@@ -74,6 +74,18 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
         invariants.add(check);
     }
 
+    /** Runs the checks in the middle of a task that does several things, one of which could undo another. */
+    public void checkInvariantNow() {
+        try {
+            world.observe(() -> {
+                checkInvariant();
+                return true;
+            });
+        } catch (AssertionError e) {
+            world.fail(e);
+        }
+    }
+
     void checkInvariant() {
         for (int i = 0; alive && i < invariants.size(); i++) {
             invariants.get(i).run();
