@@ -120,7 +120,7 @@ public interface GroupHost extends AutoCloseable {
     Set<GroupId> groups();
 
     /**
-     * The open groups whose logs have entries that are not on disk, each with a number that changes when its log gets on. Costs a look at
+     * The open groups whose logs have entries or a vote that are not on disk, each with a number that changes when its log gets on. Costs a look at
      * each group; waits for nothing.
      */
     Map<GroupId, Long> waitingWrites();

@@ -236,7 +236,7 @@ final class HostedGroup implements AppendGate.Log {
     }
 
     /**
-     * Where its log has entries that are not on disk, a number that changes when it gets on: the log's thread writes nothing more while it
+     * Where its log has entries or a vote that are not on disk, a number that changes when it gets on: the log's thread writes nothing more while it
      * waits for the disk. Empty while the group starts and once it is fenced.
      */
     OptionalLong waitingWrites() {
@@ -248,7 +248,9 @@ final class HostedGroup implements AppendGate.Log {
             RaftLog log = division().getRaftLog();
             long last = log.getNextIndex() - 1; // first: what comes in meanwhile is not taken for waiting
             long flushed = log.getFlushIndex();
-            return last > flushed ? OptionalLong.of(flushed + machine.payloadsWritten()) : OptionalLong.empty();
+            return last > flushed || machine.logFiles().isStoringVote()
+                    ? OptionalLong.of(flushed + machine.payloadsWritten())
+                    : OptionalLong.empty();
         } catch (IOException | IllegalStateException e) {
             return OptionalLong.empty(); // closed
         }

@@ -298,7 +298,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
 
     boolean isWritingLog() {
         LogWriter writer = logWriter;
-        return writer != null && writer.isBusy();
+        return writer != null && (writer.isBusy() || logFiles().isStoringVote());
     }
 
     /** Grows with each payload that is written; 0 where entries have none. */

@@ -73,6 +73,9 @@ final class VoteRoundTest {
                 votes.add(requestVote(group, 3));
             }
             assertThat(votes).noneMatch(CompletableFuture::isDone);
+            assertThat(replica.host.raft.waitingWrites())
+                    .as("a stalled disk is noticed")
+                    .containsOnlyKeys(groups);
         } finally {
             gate.leave();
         }

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /** Opens, wakes and closes the duties of all features as this broker gains and loses the leadership of partitions. Thread-safe. */
@@ -59,14 +58,20 @@ public final class LedPartitions {
     }
 
     private void watch(HostedPartition replica) {
-        AtomicBoolean led = new AtomicBoolean();
         replica.watch(new LeadershipListener() {
+            private boolean led;
+
             @Override
             public void leadershipChanged() {
-                boolean leads = replica.leaderTerm() != PartitionStateMachine.NOT_LEADING;
-                if (led.getAndSet(leads) || leads) {
+                if (leadsOrLed()) {
                     changed.add(replica.id());
                 }
+            }
+
+            private synchronized boolean leadsOrLed() {
+                boolean before = led;
+                led = replica.leaderTerm() != PartitionStateMachine.NOT_LEADING;
+                return led || before;
             }
 
             @Override

@@ -29,6 +29,9 @@ final class ElectionQueue {
     /** A new leader may have a long log to apply, and no longer needs its place for that. */
     private static final Duration READY_WAIT = Duration.ofSeconds(1);
 
+    /** If no election ends for this long, those in progress are stuck, and must not hold up the other groups. */
+    private static final Duration PROGRESS_WAIT = Duration.ofSeconds(5);
+
     /** Idle groups use only this fraction of the places, because they delay the requests to the groups that are led again. */
     private static final int IDLE_SHARE = 4;
 
@@ -63,6 +66,7 @@ final class ElectionQueue {
     private final Map<Urgency, Queue<Candidate>> waiting = new EnumMap<>(Urgency.class);
     private final List<Election> underWay = new ArrayList<>();
     private boolean polling;
+    private long progressedAtNanos;
 
     /**
      * @param failed receives the candidates that could not campaign
@@ -102,6 +106,9 @@ final class ElectionQueue {
                 start(queue.remove());
             }
         });
+        if (underWay.size() > before) {
+            progressedAtNanos = nanoClock.getAsLong();
+        }
         if (!polling && !underWay.isEmpty()) {
             polling = true;
             later.accept(POLL, this::poll); // a timer for each would cost more than many an election
@@ -138,11 +145,17 @@ final class ElectionQueue {
         try {
             List<Candidate> notStarted = new ArrayList<>();
             long now = nanoClock.getAsLong();
+            int before = underWay.size();
             underWay.removeIf(election -> switch (election.start) {
                 case PENDING -> false;
                 case STARTED -> isOver(election, now);
                 case FAILED -> notStarted.add(election.candidate);
             });
+            if (underWay.size() < before) {
+                progressedAtNanos = now;
+            } else if (now - progressedAtNanos > PROGRESS_WAIT.toNanos()) {
+                underWay.removeIf(election -> election.start == Start.STARTED);
+            }
             if (!notStarted.isEmpty()) {
                 notStarted.forEach(candidate -> metrics.couldNotStand());
                 LOG.info(

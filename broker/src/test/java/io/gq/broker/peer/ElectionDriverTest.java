@@ -221,6 +221,23 @@ class ElectionDriverTest {
     }
 
     @Test
+    void shouldNotLetStuckElectionsHoldUpTheOthers() {
+        ToyCluster cluster = new ToyCluster(3);
+        List<GroupId> groups = groups(cluster, 4 * ToyCluster.CONFIG.electionsMax());
+        cluster.brokers.values().forEach(b -> b.electionTime = Duration.ofMinutes(1));
+        die(cluster, LOST);
+        cluster.advance(100);
+        int stuck = cluster.stood.size();
+        cluster.brokers.values().forEach(b -> b.electionTime = Duration.ofMillis(3));
+
+        cluster.advance(5_500);
+
+        assertThat(groups)
+                .filteredOn(group -> succeeded(cluster, group))
+                .hasSizeGreaterThanOrEqualTo(groups.size() - stuck);
+    }
+
+    @Test
     void shouldNotVoidTheElectionOfASlowCandidateThatItHasVotedFor() {
         ToyCluster cluster = new ToyCluster(3);
         GroupId group = cluster.group(1, 100, 99, 100);

@@ -57,6 +57,8 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private volatile CompletableFuture<Void> voteStored = STORED;
     private volatile @Nullable IOException failure;
     private volatile boolean closed;
+    private volatile boolean changing;
+    private volatile boolean storingVote;
 
     private final Object writing = new Object();
     private final LogDirectory segments;
@@ -364,7 +366,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         return vote;
     }
 
-    /** The term and vote are durable once {@link #voteStored} has completed. It waits for the disk only if {@link #votesWait}. */
+    /** The term and vote are durable once {@link #voteStored} has completed. It rarely waits for the disk unless {@link #votesWait}. */
     @Override
     public void persist(RaftStorageMetadata wanted) throws IOException {
         if (wanted.equals(vote)) {
@@ -378,7 +380,9 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
                 voteStored = wal.append(List.of(WalRecord.vote(group, VoteFile.encode(wanted))), member)
                         .thenCompose(this::afterLoggingVote);
             } else {
+                storingVote = true;
                 storeVote();
+                storingVote = false;
             }
         });
     }
@@ -390,7 +394,12 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
 
     /** Whether {@link #persist} is likely to block. */
     public boolean votesWait() {
-        return !wal.isEnabled() || !created.getNow(false);
+        return changing || !wal.isEnabled() || !created.getNow(false);
+    }
+
+    /** Whether a term or vote waits for the disk. */
+    public boolean isStoringVote() {
+        return storingVote || !voteStored.isDone();
     }
 
     /**
@@ -432,6 +441,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private void change(Change change) throws IOException {
         synchronized (writing) {
             checkOpen();
+            changing = true;
             try {
                 change.run();
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
@@ -439,6 +449,8 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
                 failure = cause;
                 onFailure.accept(cause);
                 throw cause;
+            } finally {
+                changing = false;
             }
         }
     }
