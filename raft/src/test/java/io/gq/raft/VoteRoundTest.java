@@ -3,7 +3,6 @@ package io.gq.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.GroupId;
-import io.gq.core.io.DiskCalls;
 import io.gq.core.io.GatedFiles;
 import io.gq.core.io.SyncGate;
 import io.gq.core.replication.LogPosition;
@@ -40,7 +39,7 @@ final class VoteRoundTest {
     void start(@TempDir Path directory) throws IOException {
         replica = new LoneReplica(directory);
         replica.host.stop();
-        replica.host.files = new GatedFiles(disk, gate, new DiskCalls(() -> 0));
+        replica.host.files = new GatedFiles(disk, gate);
         replica.host.start();
         replica.host.open(replica.group, List.of());
         replica.cluster.get(requestVote(replica.group, 2)); // starts the log's first file

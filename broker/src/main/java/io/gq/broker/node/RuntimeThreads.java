@@ -82,7 +82,7 @@ public final class RuntimeThreads implements NodeThreads {
         serving = Executors.newFixedThreadPool(callThreads, prompt("gq-serving"));
         raftIo = new SystemIoThreads(
                 Math.max(1, Math.min(RAFT_IO_THREADS_MAX, cores / 2)), RuntimeThreads::prompt, RuntimeThreads::named);
-        raftIo.loops().forEach(loop -> loop.execute(loopDelay::addCurrentThread));
+        raftIo.runOnEachLoop(loopDelay::addCurrentThread);
         calls = Executors.newCachedThreadPool(named("gq-calls"));
         transfers = Executors.newCachedThreadPool(patient("gq-transfers"));
         candidates = idling(CANDIDATE_THREADS, prompt("gq-candidates"));

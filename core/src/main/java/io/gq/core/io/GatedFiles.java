@@ -12,6 +12,11 @@ public final class GatedFiles implements StorageFiles {
     private final SyncGate gate;
     private final DiskCalls calls;
 
+    /** For a caller that does not watch the outstanding calls. */
+    public GatedFiles(StorageFiles files, SyncGate gate) {
+        this(files, gate, new DiskCalls(() -> 0));
+    }
+
     public GatedFiles(StorageFiles files, SyncGate gate, DiskCalls calls) {
         this.files = files;
         this.gate = gate;

@@ -85,6 +85,10 @@ public final class SystemIoThreads implements IoThreads, AutoCloseable {
         return loops;
     }
 
+    public void runOnEachLoop(Runnable task) {
+        lanes.forEach(loop -> loop.execute(task));
+    }
+
     /** The kind of listener that works with the {@link #loops}. */
     public Class<? extends ServerSocketChannel> serverChannelType() {
         return Sockets.server();

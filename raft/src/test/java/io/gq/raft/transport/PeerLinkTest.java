@@ -193,12 +193,13 @@ final class PeerLinkTest {
             Result result = call(link);
             try (RawPeer.Accepted connection = peer.accept().hello()) {
                 long call = connection.readCall();
-                threads.loop(0)
-                        .submit(() -> {
-                            Thread.sleep(2_500);
-                            return null;
-                        })
-                        .sync();
+                CompletableFuture<Void> resumed = new CompletableFuture<>();
+                threads.loop(0).execute(resumed::join);
+                try {
+                    await().during(Duration.ofMillis(2_500)).until(() -> !result.isDone());
+                } finally {
+                    resumed.complete(null);
+                }
                 threads.loop(0).schedule(() -> {}, 10, TimeUnit.MILLISECONDS).sync(); // behind the overdue timer
                 connection.answer(call);
 
