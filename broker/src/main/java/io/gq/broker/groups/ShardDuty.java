@@ -31,6 +31,11 @@ final class ShardDuty implements LeaderDuty {
     }
 
     @Override
+    public boolean followsOtherTopics() {
+        return true;
+    }
+
+    @Override
     public long run(long nowMs) {
         shard = shards.get();
         if (shard != null) {

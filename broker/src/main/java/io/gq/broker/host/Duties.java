@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -109,11 +110,30 @@ public final class Duties<D extends LeaderDuty> {
 
     void wakeAll() {
         for (HostedPartition replica : env.hosted().all()) {
-            if (replica.leaderTerm() != PartitionStateMachine.NOT_LEADING && !open.containsKey(replica.id())) {
+            if (leads(replica) && !open.containsKey(replica.id())) {
                 wake(replica.id());
             }
         }
         open.keySet().forEach(this::wake);
+    }
+
+    void metadataChanged(Set<GroupId> concerned) {
+        Set<GroupId> due = new LinkedHashSet<>();
+        for (GroupId group : concerned) {
+            if (env.hosted().find(group).filter(Duties::leads).isPresent()) {
+                due.add(group);
+            }
+        }
+        open.forEach((group, found) -> {
+            if (concerned.contains(group) || found.duty.followsOtherTopics()) {
+                due.add(group);
+            }
+        });
+        wake(due);
+    }
+
+    private static boolean leads(HostedPartition replica) {
+        return replica.leaderTerm() != PartitionStateMachine.NOT_LEADING;
     }
 
     void applied(GroupId group) {

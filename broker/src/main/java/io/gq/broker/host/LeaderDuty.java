@@ -15,8 +15,8 @@ public interface LeaderDuty {
     default void onImage(ClusterImage image) {}
 
     /**
-     * Starts the work that is due, and returns when to run again at the latest. The duty also runs after a change of the metadata or of the
-     * replica's settings, and in a slow sweep.
+     * Starts the work that is due, and returns when to run again at the latest. The duty also runs after a change of the metadata that
+     * concerns its partition or of the replica's settings, and in a slow sweep.
      *
      * @param nowMs a monotonic time that is never negative
      */
@@ -24,6 +24,11 @@ public interface LeaderDuty {
 
     /** Whether to run now that an entry was applied. Unlike the other methods, it is called on Raft's thread and may only read volatile fields. */
     default boolean wakesOnCommit() {
+        return false;
+    }
+
+    /** Whether to run after every change of the metadata. It is called on another thread, and may only read volatile fields. */
+    default boolean followsOtherTopics() {
         return false;
     }
 

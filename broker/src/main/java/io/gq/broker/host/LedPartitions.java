@@ -1,6 +1,8 @@
 package io.gq.broker.host;
 
+import io.gq.broker.metadata.ImageChange;
 import io.gq.broker.metadata.ImageHolder;
+import io.gq.controller.image.ClusterImage;
 import io.gq.core.GroupId;
 import io.gq.core.time.Batches;
 import io.gq.core.time.Scheduler;
@@ -8,6 +10,7 @@ import io.gq.partition.machine.LeadershipListener;
 import io.gq.partition.machine.PartitionStateMachine;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -21,6 +24,7 @@ public final class LedPartitions {
     private final Duties.Environment env;
     private final List<Duties<?>> kinds = new CopyOnWriteArrayList<>();
     private final Batches<GroupId> changed;
+    private ClusterImage image = ClusterImage.EMPTY; // used only by the listener
 
     /**
      * Must be created before the first replica opens.
@@ -40,7 +44,7 @@ public final class LedPartitions {
                 hosted, images, scheduler, executor, () -> (nanoClock.getAsLong() - startedNs) / 1_000_000);
         changed = new Batches<>(rounds, groups -> kinds.forEach(duties -> duties.wake(groups)));
         hosted.onAdded(this::watch);
-        images.onImage(image -> kinds.forEach(Duties::wakeAll));
+        images.onImage(this::onImage);
         scheduler.every(SWEEP_INTERVAL, () -> kinds.forEach(Duties::wakeAll));
     }
 
@@ -55,6 +59,12 @@ public final class LedPartitions {
     /** Closes all duties, without waiting for them. */
     public void stop() {
         kinds.forEach(Duties::stop);
+    }
+
+    private void onImage(ClusterImage next) {
+        Set<GroupId> concerned = new ImageChange(image, next).concerned();
+        image = next;
+        kinds.forEach(duties -> duties.metadataChanged(concerned));
     }
 
     private void watch(HostedPartition replica) {

@@ -1,5 +1,6 @@
 package io.gq.broker.host;
 
+import io.gq.broker.metadata.ImageChange;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.DeletedTopicImage;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -41,6 +43,7 @@ public final class PartitionReconciler {
     private final Scheduler scheduler;
     private final ConcurrentHashMap<GroupId, RetryingTask> tasks = new ConcurrentHashMap<>();
     private final Set<GroupId> strangers = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<ClusterImage> reconciled = new AtomicReference<>(ClusterImage.EMPTY);
     private volatile boolean caughtUp;
     private volatile boolean stopped;
 
@@ -70,7 +73,7 @@ public final class PartitionReconciler {
     }
 
     /**
-     * The image changed: asks for every group that is, or should no longer be, here.
+     * The image changed: asks for every group that should be here, or no longer, unless it is open and the change does not concern it.
      *
      * @param current false while the image may still be one of before the last stop
      */
@@ -81,9 +84,11 @@ public final class PartitionReconciler {
         if (current) {
             caughtUp = true;
         }
+        Set<GroupId> concerned = new ImageChange(reconciled.getAndSet(image), image).concerned();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                if (partition.hasReplicaOn(self.node())
+                boolean due = concerned.contains(partition.group()) || !host.isOpen(partition.group());
+                if ((due && partition.hasReplicaOn(self.node()))
                         || partition.assignment().retired().containsKey(self.node())) {
                     ask(partition.group());
                 }

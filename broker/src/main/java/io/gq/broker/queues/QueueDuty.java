@@ -38,6 +38,7 @@ final class QueueDuty implements LeaderDuty {
     private @Nullable TopicImage topic;
     private long dropDueMs;
     private volatile boolean awaitsCommit;
+    private volatile boolean hasQueues;
 
     QueueDuty(LedQueues index, LedQueues.Environment env, HostedPartition replica, long term) {
         this.index = index;
@@ -60,6 +61,7 @@ final class QueueDuty implements LeaderDuty {
             close(queues.remove(id));
             dropDueMs = 0; // the partition holds back retention until the drop
         }
+        hasQueues = !queues.isEmpty();
     }
 
     @Override
@@ -79,6 +81,12 @@ final class QueueDuty implements LeaderDuty {
             led.tick(idle);
         }
         return queues.isEmpty() ? NEVER : LeaderDuty.nextTick(nowMs, idle ? IDLE_TICK_MS : TICK_MS);
+    }
+
+    /** A queue writes its dead letters to another topic. */
+    @Override
+    public boolean followsOtherTopics() {
+        return hasQueues;
     }
 
     @Override

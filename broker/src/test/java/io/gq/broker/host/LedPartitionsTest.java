@@ -134,6 +134,8 @@ class LedPartitionsTest {
         assertThat(pass(299)).isEmpty();
         assertThat(pass(1)).containsExactly("run");
 
+        images.publish(images.image().change(0).build());
+        assertThat(pass(0)).as("a change that does not concern the partition").isEmpty();
         publish("1000");
         assertThat(pass(0)).containsExactly("image", "run");
         host.reconfigure(group);

@@ -1,0 +1,59 @@
+package io.gq.broker.metadata;
+
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.PartitionImage;
+import io.gq.controller.image.TopicImage;
+import io.gq.core.GroupId;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the partitions that a change of the metadata concerns, so that the others need not be woken. */
+public record ImageChange(ClusterImage before, ClusterImage after) {
+
+    /** The groups of those partitions, including the ones that no longer exist. */
+    @SuppressWarnings("ReferenceEquality") // an image shares what has not changed
+    public Set<GroupId> concerned() {
+        Set<GroupId> groups = new LinkedHashSet<>();
+        boolean all = concernsAll();
+        if (!all && after.sharesTopics(before)) {
+            return groups;
+        }
+        for (TopicImage topic : after.topics()) {
+            TopicImage former = all ? null : before.topic(topic.id()).orElse(null);
+            if (former != topic) {
+                boolean sameSettings = former != null && hasSameSettings(former, topic);
+                for (PartitionImage partition : topic.partitions()) {
+                    if (!sameSettings || !isIn(former, partition)) {
+                        groups.add(partition.group());
+                    }
+                }
+            }
+        }
+        for (TopicImage former : before.topics()) {
+            if (after.topic(former.id()).isEmpty()) {
+                former.partitions().forEach(partition -> groups.add(partition.group()));
+            }
+        }
+        return groups;
+    }
+
+    private static boolean isIn(@Nullable TopicImage topic, PartitionImage partition) {
+        return topic != null && topic.partitions().get(partition.partition()).equals(partition);
+    }
+
+    private boolean concernsAll() {
+        return after.version() < before.version()
+                || after.featureLevel() != before.featureLevel()
+                || !after.tiering().equals(before.tiering())
+                || !after.routes().equals(before.routes());
+    }
+
+    /** If images were skipped, a partition may have acted on a setting that has been changed back since. */
+    private boolean hasSameSettings(TopicImage former, TopicImage topic) {
+        return after.version() == before.version() + 1
+                && former.partitions().size() == topic.partitions().size()
+                && former.withPartitions(List.of()).equals(topic.withPartitions(List.of()));
+    }
+}
