@@ -2,6 +2,7 @@ package io.gq.broker;
 
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.StorageConfig;
+import io.gq.broker.data.BudgetedFiles;
 import io.gq.broker.data.DataDirectory;
 import io.gq.broker.data.DiskGuard;
 import io.gq.broker.data.QuotaDisk;
@@ -132,7 +133,9 @@ final class NodeStorage {
                 directory,
                 new NodeHost.Environment(
                         runtime.disk(),
-                        new GatedFiles(directory.files(), syncs, calls),
+                        new BudgetedFiles(
+                                new GatedFiles(directory.files(), syncs, calls),
+                                runtime.disk().openFilesMax()),
                         calls,
                         state.clock(),
                         runtime.nanoClock(),

@@ -1,5 +1,6 @@
 package io.gq.broker.data;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.gq.broker.config.StorageConfig;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.io.StorageFiles;
@@ -7,6 +8,7 @@ import io.gq.core.store.StateStore;
 import io.gq.store.RocksStateStore;
 import io.gq.store.RocksStateStoreConfig;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +26,22 @@ public final class LocalDisk implements NodeDisk {
     /** For tests, which cannot restart the machine. */
     private static final Path BOOT_ID = Path.of(System.getProperty("gq.boot_id_file", BootRecord.BOOT_ID.toString()));
 
+    /** A file takes two descriptors, and half of all descriptors are left to connections and the state store. */
+    private static final long LIMIT_PER_OPEN_FILE = 4;
+
     private final StorageFiles files = new NioStorageFiles();
 
     @Override
     public StorageFiles files() {
         return files;
+    }
+
+    @Override
+    public int openFilesMax() {
+        long limit = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                ? system.getMaxFileDescriptorCount()
+                : -1;
+        return limit < 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, limit / LIMIT_PER_OPEN_FILE);
     }
 
     @Override

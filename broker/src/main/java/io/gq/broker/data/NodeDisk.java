@@ -13,6 +13,9 @@ public interface NodeDisk {
 
     StorageFiles files();
 
+    /** How many segments, indexes and Raft logs the broker keeps open. */
+    int openFilesMax();
+
     /** Creates a directory that only its owner can read, and its parents. Does nothing if it exists. */
     void createPrivate(Path directory) throws IOException;
 

@@ -24,6 +24,9 @@ public final class SimulatedDisk implements NodeDisk {
     private static final long SYNC_NANOS = 4_000_000;
     private static final long FREE_BYTES = 1L << 40;
 
+    /** On some machines only: closing a file syncs it, which would hide a sync that is missing. */
+    private static final int FEW_OPEN_FILES = 8;
+
     enum Space {
         AMPLE,
         /** The broker rejects records, but every write still succeeds. */
@@ -34,6 +37,7 @@ public final class SimulatedDisk implements NodeDisk {
     private final World world;
     private final FaultyFiles files;
     private final StorageFiles timed;
+    private final int openFilesMax;
     private MemoryStateStore store = new MemoryStateStore();
     private Space space = Space.AMPLE;
     private long stalledUntilNanos;
@@ -43,7 +47,9 @@ public final class SimulatedDisk implements NodeDisk {
 
     SimulatedDisk(World world, SyncedMarks marks, Runnable onPowerOff) {
         this.world = world;
-        this.files = new FaultyFiles(world.random().nextLong());
+        long seed = world.random().nextLong();
+        this.files = new FaultyFiles(seed);
+        this.openFilesMax = seed % 4 == 0 ? FEW_OPEN_FILES : Integer.MAX_VALUE;
         this.timed = new TimedFiles(world, files, marks, this::syncNanos);
         files.onPowerOff(onPowerOff);
     }
@@ -91,6 +97,11 @@ public final class SimulatedDisk implements NodeDisk {
     @Override
     public StorageFiles files() {
         return timed;
+    }
+
+    @Override
+    public int openFilesMax() {
+        return openFilesMax;
     }
 
     FaultyFiles faults() {
