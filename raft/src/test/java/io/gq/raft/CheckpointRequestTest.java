@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.GroupId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class CheckpointRequestTest {
     private static final Duration NEVER = Duration.ofMinutes(5);
+    private static final GroupId ALONE = new GroupId(new UUID(7, 7));
 
     private final CompletableFuture<Boolean> held = new CompletableFuture<>();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
@@ -70,6 +73,18 @@ final class CheckpointRequestTest {
         replica.machine().beforeCheckpoint = this::hold;
 
         assertFails(group.checkpoint(Duration.ofMillis(50)), ErrorCode.TIMEOUT, "timed out after 50 ms");
+    }
+
+    @Test
+    void shouldServeARequestThatArrivesWhileTheEventLoopApplies() {
+        CompletableFuture<CompletableFuture<Long>> request = new CompletableFuture<>();
+        RatisGroup alone = replica.host.open(ALONE, List.of(replica.host.self));
+        alone.startElection();
+        await().until(() -> alone.leadership().ready());
+        replica.host.machine(ALONE).beforeApply = () -> request.complete(alone.checkpoint(NEVER));
+        replica.host.propose(ALONE, "c");
+
+        assertThat(request.thenCompose(checkpoint -> checkpoint)).succeedsWithin(TestCluster.LONG);
     }
 
     @Test

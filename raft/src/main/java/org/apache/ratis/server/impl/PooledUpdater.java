@@ -192,7 +192,11 @@ final class PooledUpdater extends StateMachineUpdater {
                 }
                 apply(entry);
             }
-            return state == State.RUNNING && !stopping.get() && !updated.hasNewCheckpoint() && !isCheckpointOverdue();
+            return state == State.RUNNING
+                    && !stopping.get()
+                    && checkpointRequests.isEmpty()
+                    && !updated.hasNewCheckpoint()
+                    && !isCheckpointOverdue();
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
             return false;
