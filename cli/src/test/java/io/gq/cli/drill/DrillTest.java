@@ -106,7 +106,9 @@ class DrillTest {
 
         private record Kept(long offset, String value) {}
 
-        final Map<Integer, Process> brokers = new ConcurrentSkipListMap<>();
+        /** Handles, as the drill has: a {@link Process} learns of its end later. */
+        final Map<Integer, ProcessHandle> brokers = new ConcurrentSkipListMap<>();
+
         final Map<Integer, List<Kept>> stored = new HashMap<>();
         private final Map<Integer, Long> goneSinceNanos = new HashMap<>();
         volatile Duration silence = Duration.ZERO;
@@ -124,9 +126,9 @@ class DrillTest {
             }
         }
 
-        private static Process sleeper() {
+        private static ProcessHandle sleeper() {
             try {
-                return new ProcessBuilder("sleep", "1000").start();
+                return new ProcessBuilder("sleep", "1000").start().toHandle();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -159,7 +161,7 @@ class DrillTest {
 
         @Override
         public Optional<ProcessHandle> process(int node) {
-            return Optional.ofNullable(brokers.get(node)).map(Process::toHandle);
+            return Optional.ofNullable(brokers.get(node));
         }
 
         @Override
@@ -193,7 +195,7 @@ class DrillTest {
         }
 
         private boolean silent(int leader) {
-            Process process = brokers.get(leader);
+            ProcessHandle process = brokers.get(leader);
             if (process == null || process.isAlive()) {
                 goneSinceNanos.remove(leader);
                 return false;
@@ -213,7 +215,7 @@ class DrillTest {
 
         @Override
         public void close() {
-            brokers.values().forEach(Process::destroyForcibly);
+            brokers.values().forEach(ProcessHandle::destroyForcibly);
         }
     }
 }
