@@ -339,6 +339,9 @@ raft:
   # Size of a Raft log file. The log holds entry headers and inlined payloads. Keep it small:
   # deleted records stay on disk until the log file that refers to them is removed.
   log_segment_bytes: 64KB
+  # Heap for the cached entries of all Raft logs on this broker. Entries that are only in the write-ahead log so far stay
+  # in memory regardless.
+  log_cache_bytes: 64MB
   # Number of entries between the controller's checkpoints.
   controller_snapshot_entries: 2000
   # Maximum number of entries waiting to be committed, per partition. Above it, requests fail with THROTTLED.

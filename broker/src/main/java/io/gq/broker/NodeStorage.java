@@ -27,6 +27,7 @@ import io.gq.core.io.SyncGate;
 import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.table.TableMemory;
 import io.gq.partition.tier.TierStorage;
+import io.gq.raft.log.LogCache;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -137,6 +138,9 @@ final class NodeStorage {
                                 new GatedFiles(directory.files(), syncs, calls),
                                 runtime.disk().openFilesMax()),
                         calls,
+                        new LogCache(
+                                runtime.config().raft().logCacheBytes().bytes(),
+                                runtime.threads().calls()),
                         state.clock(),
                         runtime.nanoClock(),
                         runtime.scheduler(),

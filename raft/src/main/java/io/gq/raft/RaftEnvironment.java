@@ -3,6 +3,7 @@ package io.gq.raft;
 import io.gq.core.Features;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.time.Scheduler;
+import io.gq.raft.log.LogCache;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
  * What a host needs from the process.
  *
  * @param files holds the logs and votes
+ * @param logCache shared by all hosts of the process
  * @param features of the cluster
  * @param nanoClock monotonic, nanoseconds
  * @param events tells {@link GroupListener} of leaders: short, and not to wait behind what {@code background} runs
@@ -21,6 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public record RaftEnvironment(
         StorageFiles files,
+        LogCache logCache,
         Features features,
         AddressBook addresses,
         SnapshotFetcher snapshots,

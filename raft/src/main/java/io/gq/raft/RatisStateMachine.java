@@ -185,7 +185,8 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
                         machine.payloads(),
                         proposals::find,
                         config.syncedLog(),
-                        config.segmentBytes()),
+                        config.segmentBytes(),
+                        environment.logCache()),
                 owner.io(),
                 environment.scheduler());
         division = initialized;

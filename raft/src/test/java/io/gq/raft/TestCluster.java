@@ -16,6 +16,7 @@ import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.log.LogCache;
 import io.gq.raft.transport.SystemIoThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -287,6 +288,7 @@ public final class TestCluster implements AutoCloseable {
         RaftEnvironment environment() {
             return new RaftEnvironment(
                     files,
+                    new LogCache(1 << 20, background),
                     () -> featureLevel,
                     addresses,
                     (group, peer, held) -> fetcher.fetch(group, peer, held),

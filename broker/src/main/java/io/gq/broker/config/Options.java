@@ -132,6 +132,7 @@ final class Options {
                         s.integer("raft.snapshot_entries", 2_000),
                         s.integer("raft.log_entries_kept", 20_000),
                         s.size("raft.log_segment_bytes", "64KB"),
+                        s.size("raft.log_cache_bytes", "64MB"),
                         s.integer("raft.controller_snapshot_entries", 2_000),
                         s.integer("raft.pending_entries_max", 1024),
                         s.size("raft.pending_bytes_max", "32MB"))),

@@ -15,6 +15,7 @@ import java.time.Duration;
  * @param snapshotEntries a checkpoint of the state machine lets go of the log before it, taken every so many entries
  * @param logEntriesKept entries kept before the checkpoint, for followers that are a little behind
  * @param logSegmentBytes of a file of the Raft log
+ * @param logCacheBytes the heap for the entries of all Raft logs
  * @param controllerSnapshotEntries as {@code snapshotEntries}, for the controller group
  * @param pendingEntriesMax proposals of one partition that wait for their commit; more are THROTTLED
  * @param pendingBytesMax the same in bytes
@@ -29,6 +30,7 @@ public record RaftSettings(
         int snapshotEntries,
         int logEntriesKept,
         ByteSize logSegmentBytes,
+        ByteSize logCacheBytes,
         int controllerSnapshotEntries,
         int pendingEntriesMax,
         ByteSize pendingBytesMax) {
@@ -54,6 +56,7 @@ public record RaftSettings(
                 .range("snapshot_entries", snapshotEntries, 100, 100_000_000)
                 .range("log_entries_kept", logEntriesKept, 0, 100_000_000)
                 .range("log_segment_bytes", logSegmentBytes, "64KB", "1GB")
+                .range("log_cache_bytes", logCacheBytes, "64KB", "64GB")
                 .range("controller_snapshot_entries", controllerSnapshotEntries, 100, 100_000_000)
                 .range("pending_entries_max", pendingEntriesMax, 2, 100_000)
                 .range("pending_bytes_max", pendingBytesMax, "2MB", "256MB")

@@ -38,6 +38,7 @@ import io.gq.raft.RaftEnvironment;
 import io.gq.raft.RaftHostKind;
 import io.gq.raft.RaftNode;
 import io.gq.raft.RaftTls;
+import io.gq.raft.log.LogCache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,6 +102,7 @@ public final class NodeHost implements AutoCloseable {
             NodeDisk storage,
             StorageFiles files,
             DiskCalls calls,
+            LogCache logCache,
             InstantSource clock,
             LongSupplier nanoClock,
             Scheduler scheduler,
@@ -417,6 +419,7 @@ public final class NodeHost implements AutoCloseable {
             Environment env) {
         return new RaftEnvironment(
                 env.files(),
+                env.logCache(),
                 features,
                 book,
                 (group, leader, held) -> snapshots.get().fetch(group, leader, held),

@@ -20,6 +20,7 @@ import io.gq.raft.RaftHost;
 import io.gq.raft.RaftHostKind;
 import io.gq.raft.RaftNode;
 import io.gq.raft.RatisGroup;
+import io.gq.raft.log.LogCache;
 import io.gq.raft.transport.SystemIoThreads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,6 +113,7 @@ final class RaftTrio implements MemberChanges, AutoCloseable {
                         .withFirstElectionTimeout(Duration.ofMillis(100), Duration.ofMillis(500)),
                 new RaftEnvironment(
                         new NioStorageFiles(),
+                        new LogCache(1 << 20, background),
                         () -> Feature.LEVEL_KNOWN,
                         addresses,
                         (id, leader, held) -> group(leader.node()).orElseThrow().snapshot(held),

@@ -167,14 +167,19 @@ public final class RaftLogFiles {
         return new RaftLogFiles(files, directory, entryBytesMax, SyncedEnds.UNKNOWN_END, visitor, Mode.SALVAGE).read();
     }
 
-    /** Returns the entries of one sealed file. */
-    public static List<LogEntryProto> readSealed(StorageFiles files, Path file, int entryBytesMax)
+    /** Returns the entries of one file that are below the index. An open file may be written meanwhile, after those entries. */
+    public static List<LogEntryProto> readUpTo(StorageFiles files, Path file, int entryBytesMax, long endIndex)
             throws IOException, DamagedReplicaException {
         List<LogEntryProto> entries = new ArrayList<>();
         Visitor collect = (segment, position, end, entry) -> entries.add(entry);
-        new RaftLogFiles(files, Directories.parent(file), entryBytesMax, SyncedEnds.UNKNOWN_END, collect, Mode.VERIFY)
-                .readSegment(segment(file).orElseThrow(), true);
-        return entries;
+        Segment segment = segment(file).orElseThrow();
+        new RaftLogFiles(files, Directories.parent(file), entryBytesMax, endIndex, collect, Mode.VERIFY)
+                .readSegment(segment, true);
+        int count = (int) (endIndex - segment.startIndex());
+        if (entries.size() < count) {
+            throw damaged(file, "endIndex", segment.startIndex() + entries.size() - 1, endIndex - 1);
+        }
+        return entries.subList(0, count);
     }
 
     /** Durably deletes the files that start at or after the index, oldest first. */

@@ -48,13 +48,22 @@ public final class GroupLog implements RaftLog {
     private final GroupLogFiles files;
     private final LogWriter writer;
     private final LogStorage storage;
+    private final LogCache cache;
+    private final LogCache.User cacheUser = new CacheUser();
     private volatile boolean opened;
     private volatile long commitIndex;
     private volatile long snapshotIndex;
     private long loggedCommitIndex;
 
-    public GroupLog(Owner owner, RecoveredLog recovered, GroupLogFiles files, LogWriter writer, int fileBytesMax) {
+    public GroupLog(
+            Owner owner,
+            RecoveredLog recovered,
+            GroupLogFiles files,
+            LogWriter writer,
+            int fileBytesMax,
+            LogCache cache) {
         this.owner = owner;
+        this.cache = cache;
         this.recovered = recovered;
         this.entries = recovered.entries();
         this.files = files;
@@ -72,6 +81,8 @@ public final class GroupLog implements RaftLog {
         TermIndex last = entries.last();
         storage.open(last == null ? lastIndexInSnapshot : last.getIndex());
         opened = true;
+        cache.add(cacheUser);
+        entries.share(cache);
     }
 
     @Override
@@ -90,6 +101,7 @@ public final class GroupLog implements RaftLog {
         synchronized (this) {
             opened = false;
         }
+        cache.remove(cacheUser);
         writer.close();
     }
 
@@ -326,5 +338,27 @@ public final class GroupLog implements RaftLog {
     @Override
     public RaftLogMetrics getRaftLogMetrics() {
         return committed -> {};
+    }
+
+    private final class CacheUser implements LogCache.User {
+        @Override
+        public long cachedBytes() {
+            synchronized (GroupLog.this) {
+                return entries.cachedBytes();
+            }
+        }
+
+        @Override
+        public long grownAt() {
+            return entries.grownAt();
+        }
+
+        /** Uncommitted entries of the open file stay: they are about to be sent or applied, and a truncation may replace them. */
+        @Override
+        public void evict() {
+            synchronized (GroupLog.this) {
+                entries.evict(Math.min(commitIndex + 1, storage.writtenEndIndex()));
+            }
+        }
     }
 }

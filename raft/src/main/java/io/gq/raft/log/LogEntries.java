@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * time changes it; any thread may read it without a lock.
  */
 final class LogEntries {
-    /** The open file and the one before it, so that an entry is never evicted right after its append. */
+    /** The open file and the one before it, so that only a lack of memory evicts an entry soon after its append. */
     private static final int RECENT_FILES = 2;
 
     /** One for applying entries and one for each lagging follower of a usual group. */
@@ -32,6 +33,8 @@ final class LogEntries {
     private final Deque<LogFile> reloaded = new ArrayDeque<>();
     private volatile List<LogFile> files = List.of();
     private volatile @Nullable TermIndex last;
+    private volatile @Nullable LogCache cache;
+    private volatile long grownAt;
 
     LogEntries(StorageFiles disk, Path directory, int entryBytesMax) {
         this.disk = disk;
@@ -73,8 +76,7 @@ final class LogEntries {
     @Nullable
     LogEntryProto cached(long index) {
         LogFile file = find(index);
-        LogEntryProto[] entries = file == null ? null : file.entries();
-        return file == null || entries == null ? null : entries[file.slot(index)];
+        return file == null ? null : file.cached(index);
     }
 
     /** Returns null if the log lacks the entry. May read the disk. */
@@ -83,7 +85,7 @@ final class LogEntries {
     LogEntryProto get(long index) throws IOException {
         for (LogFile file = find(index); file != null; file = find(index)) {
             try {
-                return load(file)[file.slot(index)];
+                return load(file, index);
             } catch (IOException e) {
                 if (find(index) == file) { // otherwise it was purged or truncated meanwhile
                     throw e;
@@ -93,25 +95,87 @@ final class LogEntries {
         return null;
     }
 
-    private LogEntryProto[] load(LogFile file) throws IOException {
-        LogEntryProto[] entries = file.entries();
-        if (entries != null) {
-            return entries;
+    private LogEntryProto load(LogFile file, long index) throws IOException {
+        LogEntryProto cached = file.cached(index);
+        if (cached != null) {
+            return cached;
         }
-        try {
-            entries = RaftLogFiles.readSealed(disk, path(file), entryBytesMax).toArray(LogEntryProto[]::new);
-        } catch (DamagedReplicaException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        LogEntryProto[] oldest = readEvicted(file).toArray(LogEntryProto[]::new);
         synchronized (reloaded) {
-            file.reloaded(entries);
+            file.reloaded(oldest);
             reloaded.remove(file);
             reloaded.add(file);
             if (reloaded.size() > RELOADED_FILES) {
-                reloaded.remove().evict();
+                reloaded.remove().evictReloaded();
             }
         }
-        return entries;
+        grew(LogFile.heapBytes(
+                oldest.length,
+                Arrays.stream(oldest).mapToLong(RaftLogFiles::storedBytes).sum()));
+        return oldest[file.slot(index)];
+    }
+
+    private List<LogEntryProto> readEvicted(LogFile file) throws IOException {
+        long endIndex = file.evictedEndIndex();
+        if (!file.isStored()) {
+            try {
+                return read(LogDirectory.openSegment(directory, file.startIndex()), endIndex);
+            } catch (IOException e) {
+                if (!file.isSealed()) { // otherwise it may have its final name by now
+                    throw e;
+                }
+            }
+        }
+        return read(path(file), endIndex);
+    }
+
+    private List<LogEntryProto> read(Path file, long endIndex) throws IOException {
+        try {
+            return RaftLogFiles.readUpTo(disk, file, entryBytesMax, endIndex);
+        } catch (DamagedReplicaException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** From now on, the cached entries count towards the budget. */
+    void share(LogCache shared) {
+        cache = shared;
+        grew(cachedBytes());
+    }
+
+    private void grew(long bytes) {
+        LogCache shared = cache;
+        if (shared != null) {
+            grownAt = shared.grew(bytes);
+        }
+    }
+
+    long grownAt() {
+        return grownAt;
+    }
+
+    /** Not while the log is being changed. */
+    long cachedBytes() {
+        return files.stream().mapToLong(LogFile::cachedBytes).sum();
+    }
+
+    /**
+     * Evicts what can be read again. A file that is sealed but not stored is left alone: a truncation may not have given it its name.
+     *
+     * @param writtenEndIndex the open file on the disk holds the entries below it
+     */
+    void evict(long writtenEndIndex) {
+        for (LogFile file : files) {
+            if (file.isStored()) {
+                file.evict(file.endIndex());
+            } else if (!file.isSealed()) {
+                file.evict(writtenEndIndex);
+            }
+        }
+        synchronized (reloaded) {
+            reloaded.forEach(LogFile::evictReloaded);
+            reloaded.clear();
+        }
     }
 
     /** The name that the file has once the writer has caught up. */
@@ -134,25 +198,24 @@ final class LogEntries {
             files = all;
             evictOlderFiles(all);
         }
+        grew(LogFile.heapBytes(1, storedBytes));
         last = new PlainTermIndex(entry.getTerm(), entry.getIndex());
     }
 
-    private void evictOlderFiles(List<LogFile> all) {
-        synchronized (reloaded) {
-            for (LogFile file : all.subList(0, Math.max(0, all.size() - RECENT_FILES))) {
-                if (!reloaded.contains(file)) {
-                    file.evict();
-                }
+    private static void evictOlderFiles(List<LogFile> all) {
+        for (LogFile file : all.subList(0, Math.max(0, all.size() - RECENT_FILES))) {
+            if (file.isStored()) {
+                file.evict(file.endIndex());
             }
         }
     }
 
     /** Returns the first part of a file as a new, sealed one. May read the disk. */
     LogFile prefix(LogFile file, long endIndex) throws IOException {
-        LogEntryProto[] entries = load(file);
         LogFile prefix = new LogFile(file.startIndex());
-        for (int slot = 0; slot < file.slot(endIndex); slot++) {
-            prefix.add(entries[slot], RaftLogFiles.storedBytes(entries[slot]));
+        for (long index = file.startIndex(); index < endIndex; index++) {
+            LogEntryProto entry = load(file, index);
+            prefix.add(entry, RaftLogFiles.storedBytes(entry));
         }
         prefix.seal();
         return prefix;

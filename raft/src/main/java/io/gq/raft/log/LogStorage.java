@@ -36,13 +36,18 @@ final class LogStorage {
         writer.resetFlushIndex(flushIndex);
         LogFile open = entries.openFile();
         if (open != null) {
-            files.resumeSegment(open.startIndex(), open.bytes());
+            files.resumeSegment(open.startIndex(), open.endIndex(), open.bytes());
         }
     }
 
     /** Any thread. */
     long flushIndex() {
         return Math.min(flushIndexMax, writer.flushIndex());
+    }
+
+    /** The flush index is read first, because a truncation holds it back until the files have changed. */
+    long writtenEndIndex() {
+        return Math.min(flushIndex() + 1, files.readableEndIndex());
     }
 
     /** As {@link LogWriter#append}. */

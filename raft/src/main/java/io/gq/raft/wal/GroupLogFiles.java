@@ -59,6 +59,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private volatile boolean closed;
     private volatile boolean changing;
     private volatile boolean storingVote;
+    private volatile long readableEndIndex;
 
     private final Object writing = new Object();
     private final LogDirectory segments;
@@ -140,10 +141,16 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         return registration != null && unwritten.add(change);
     }
 
-    /** Continues a synced open segment, whose entries end at the position. */
-    public void resumeSegment(long firstIndex, long position) throws IOException {
+    /** The entries below this index can be read from the group's own files. */
+    public long readableEndIndex() {
+        return readableEndIndex;
+    }
+
+    /** Continues a synced open segment, whose entries end before the index and at the position. */
+    public void resumeSegment(long firstIndex, long nextIndex, long position) throws IOException {
         change(() -> {
             segments.resume(firstIndex, position);
+            readableEndIndex = nextIndex;
             continueAt(firstIndex, position, false);
         });
     }
@@ -320,6 +327,9 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         for (Change change : changes) {
             change.run();
         }
+        if (!changes.isEmpty()) {
+            readableEndIndex = writtenEndIndex;
+        }
         if (unregistered != null) {
             segments.sync();
             wal.creations().register(group, unregistered);
@@ -349,6 +359,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             synchronized (this) {
                 endIndex = index;
             }
+            readableEndIndex = index;
             wal.ends().lowerLog(group, index);
             segments.truncate(deleted, remainder);
         });

@@ -63,6 +63,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final StateMachine machine = new BaseStateMachine();
     private final NavigableMap<Long, LogEntryProto> expected = new TreeMap<>();
+    private LogCache cache = new LogCache(Long.MAX_VALUE, tasks::add);
     private int featureLevel = Feature.LEVEL_KNOWN;
     private long checkpointIndex = -1;
     private long checkpointTerm = 1;
@@ -99,6 +100,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
     @ParameterizedTest
     @MethodSource("seeds")
     void shouldHoldWhatAListWouldWhileItsWriterLags(Seeds seeds) throws Exception {
+        limitCache(seeds.oneIn(2) ? 1 : Long.MAX_VALUE);
         featureLevel = seeds.between(2, Feature.LEVEL_KNOWN);
         for (int step = 0; step < 120; step++) {
             change(seeds);
@@ -113,8 +115,10 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
 
     private void change(Seeds seeds) throws Exception {
         long next = log.getNextIndex();
-        int uncommitted = (int) (next - checkpointIndex - 1);
-        if (seeds.oneIn(10) && uncommitted > 0) {
+        int uncommitted = (int) (next - log.getLastCommittedIndex() - 1);
+        if (seeds.oneIn(6)) {
+            log.updateCommitIndex(next - 1 - seeds.between(0, uncommitted), term, false);
+        } else if (seeds.oneIn(10) && uncommitted > 0) {
             term++;
             replace(next - seeds.between(1, uncommitted), seeds.between(1, 3));
         } else if (seeds.oneIn(20) && uncommitted > 0) {
@@ -122,7 +126,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
             var unused = log.truncate(index);
             expected.tailMap(index).clear();
         } else if (seeds.oneIn(20)) {
-            checkpointIndex += seeds.between(0, uncommitted);
+            checkpointIndex += seeds.between(0, (int) (next - checkpointIndex - 1));
             if (expected.containsKey(checkpointIndex)) {
                 checkpointTerm = expected.get(checkpointIndex).getTerm();
             }
@@ -153,6 +157,38 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
         assertThat(LongStream.range(0, 100).filter(index -> log.getIfCached(index) != null))
                 .hasSizeLessThanOrEqualTo(5 * FILE_BYTES / RaftLogFiles.storedBytes(expected.get(0L)))
                 .contains(99L);
+    }
+
+    @Test
+    void shouldEvictCommittedEntriesOfTheOpenFileWhenMemoryIsShort() throws Exception {
+        replace(0, 2);
+        limitCache(1);
+        log.updateCommitIndex(0, term, false);
+        runTasks(Integer.MAX_VALUE);
+
+        assertThat(log.getIfCached(0)).isNull();
+        assertThat(log.getIfCached(1)).isEqualTo(expected.get(1L));
+        assertContent();
+    }
+
+    @Test
+    void shouldKeepEntriesThatOnlyTheWriteAheadLogHolds() throws Exception {
+        replace(0, 1);
+        limitCache(1);
+        replace(1, 1);
+        runTasks(Integer.MAX_VALUE);
+        assertThat(log.updateCommitIndex(1, term, false)).isTrue();
+        replace(2, 1);
+        runTasks(Integer.MAX_VALUE);
+
+        assertThat(log.getIfCached(0)).isNull();
+        assertThat(log.getIfCached(1)).isEqualTo(expected.get(1L));
+        assertContent();
+    }
+
+    private void limitCache(long bytes) throws Exception {
+        cache = new LogCache(bytes, tasks::add);
+        reopen();
     }
 
     @Test
@@ -279,7 +315,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
                 () -> {},
                 this::failed);
         LogWriter writer = new LogWriter(files, true, this, new LogWriter.Threads(tasks::add, tasks::add, scheduler));
-        log = new GroupLog(this, recovered, files, writer, FILE_BYTES);
+        log = new GroupLog(this, recovered, files, writer, FILE_BYTES, cache);
         log.open(checkpointIndex, configuration -> {});
     }
 

@@ -5,6 +5,7 @@ import io.gq.core.replication.PayloadStore;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.internals.RatisInternals;
 import io.gq.raft.log.GroupLog;
+import io.gq.raft.log.LogCache;
 import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.wal.GroupLogFiles;
@@ -38,7 +39,8 @@ public final class PooledLog {
             @Nullable PayloadStore payloads,
             LongFunction<@Nullable LogEntryProto> proposed,
             boolean synced,
-            int fileBytesMax) {}
+            int fileBytesMax,
+            LogCache cache) {}
 
     /** Must be called while the group's state machine is initialized: the storage exists by then, and the log does not. */
     public static LogWriter install(RaftServer.Division division, Setup setup, IoThreads threads, Scheduler scheduler) {
@@ -51,7 +53,8 @@ public final class PooledLog {
                 new LogWriter.Threads(threads::inRound, threads.logWrites(), scheduler));
         try {
             ((GroupStorage) server.getRaftStorage()).storeVotesIn(setup.files());
-            GroupLog log = new GroupLog(events, setup.recovered(), setup.files(), writer, setup.fileBytesMax());
+            GroupLog log =
+                    new GroupLog(events, setup.recovered(), setup.files(), writer, setup.fileBytesMax(), setup.cache());
             RatisInternals.set(server.getState(), "log", JavaUtils.memoize(() -> open(log, server.getState())));
             return writer;
         } catch (ReflectiveOperationException e) {

@@ -39,6 +39,7 @@ final class ClusterSettings {
     ClusterSettings(RandomGenerator random, int slowdown, List<String> security) {
         Map<String, List<String>> choices = new TreeMap<>();
         choices.put("raft.controller_snapshot_entries", List.of("100", "400", "2000"));
+        choices.put("raft.log_cache_bytes", List.of("64KB", "64MB"));
         choices.put("raft.snapshot_entries", List.of("100", "400", "20000"));
         choices.put("raft.log_entries_kept", List.of("5", "50", "20000"));
         choices.put("raft.pending_entries_max", List.of("10", "1024", "1024"));

@@ -24,6 +24,7 @@ import io.gq.raft.RaftNode;
 import io.gq.raft.StateMachineFactory;
 import io.gq.raft.StoredGroups;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.log.LogCache;
 import io.gq.simulation.machine.Machine;
 import io.gq.simulation.machine.Machines;
 import io.gq.simulation.machine.SimulatedDisk;
@@ -47,6 +48,10 @@ import org.jspecify.annotations.Nullable;
 final class LedgerServer implements Machine.Program, StateMachineFactory, PayloadExamination, GroupListener {
 
     private static final int PORT = 8001;
+
+    /** So small that replicas read their open log files again. */
+    private static final long LOG_CACHE_BYTES = 16 << 10;
+
     private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(200);
     private static final Path LEDGERS = SimulatedDisk.DATA.resolve("ledgers");
 
@@ -143,6 +148,7 @@ final class LedgerServer implements Machine.Program, StateMachineFactory, Payloa
                         cluster.plan.kind(), other.node(), other.host().address(), PORT));
         return new RaftEnvironment(
                 disk.files(),
+                new LogCache(LOG_CACHE_BYTES, process),
                 () -> Feature.LEVEL_KNOWN,
                 addresses,
                 (group, leader, held) -> fetch(process, group, leader, held),

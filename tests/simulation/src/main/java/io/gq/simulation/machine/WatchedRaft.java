@@ -29,6 +29,7 @@ public record WatchedRaft(Machines machines, Machine machine, SimulatedProcess p
                 Optional.empty());
         RaftEnvironment watched = new RaftEnvironment(
                 given.files(),
+                given.logCache(),
                 given.features(),
                 given.addresses(),
                 given.snapshots(),
