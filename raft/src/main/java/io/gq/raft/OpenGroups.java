@@ -187,6 +187,7 @@ final class OpenGroups {
                     RaftGroup.valueOf(hosted.raftId(), firstVoters),
                     new GroupStorage(files.disk(), hosted.directory()));
             hosted.gate().open();
+            ((PeerTransport) server.getServerRpc()).opened(hosted.raftId());
         } catch (RuntimeException e) {
             throw new IOException(
                     "group cannot be started: " + Replies.unwrap(e).getMessage(), e);
@@ -214,6 +215,7 @@ final class OpenGroups {
                 hosted.currentDirectory(),
                 config.storedEntryBytesMax(),
                 wal.ends().acknowledgedEnd(hosted.id()),
+                wal.ends().beginOpening(hosted.id()),
                 config.syncedLog(),
                 environment.files());
         wal.ends()

@@ -306,6 +306,7 @@ public final class RaftHost implements GroupHost {
                 current(group),
                 config.storedEntryBytesMax(),
                 ends.acknowledgedEnd(group),
+                ends.beginOpening(group),
                 config.syncedLog(),
                 environment.files());
     }

@@ -7,12 +7,16 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.replication.BrokerHealth;
 import io.gq.core.replication.Leadership;
+import io.gq.raft.transport.PeerLink;
+import io.gq.raft.transport.PeerTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
@@ -121,6 +125,30 @@ final class IdleGroupsTest {
                 .until(() -> follower.getCommitInfos().stream()
                         .allMatch(member ->
                                 member.getCommitIndex() == follower.getRaftLog().getLastCommittedIndex()));
+    }
+
+    @Test
+    void shouldNeitherProbeNorSendHeartbeatsUntilAMemberOfABusyBrokerHasOpenedTheGroup() {
+        awaitIdleUnderFirstHost();
+        PeerTransport transport = (PeerTransport) cluster.host(1).raft.server().getServerRpc();
+        PeerLink link =
+                transport.link(RaftPeerId.valueOf(cluster.host(3).self.toString()), RaftGroupId.valueOf(group.value()));
+        for (int other = 0; other < 10_000; other++) {
+            link.attach(new PeerLink.User() {
+                @Override
+                public void onRoom() {}
+            });
+        }
+        cluster.host(3).raft.close(group);
+        assertThat(cluster.host(1).propose(group, "b").accepted()).isTrue();
+
+        awaitNoAppends();
+        cluster.host(3).open(group, List.of());
+
+        // Well before the next probe.
+        await().atMost(Duration.ofSeconds(15))
+                .until(() -> cluster.host(3).group(group).status().commitIndex()
+                        == cluster.host(1).group(group).status().commitIndex());
     }
 
     @Test

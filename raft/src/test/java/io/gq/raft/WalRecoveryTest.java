@@ -11,6 +11,7 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.PayloadExtent;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.internals.RatisInternals;
+import io.gq.testing.SyncCount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +78,20 @@ final class WalRecoveryTest {
                 .isFalse();
         replica.host.stop();
         assertThat(raft.resolve("wal")).isEmptyDirectory();
+    }
+
+    @Test
+    void shouldNotSyncAReplayedLogAgainToOpenIt() throws Exception {
+        appendVoteAndLosePower();
+        SyncCount files = new SyncCount(DISK, path -> path.toString().contains("log_inprogress"));
+        replica.host.files = files;
+        replica.host.start();
+        assertThat(files.forces()).isOne();
+
+        RatisGroup group = replica.host.open(replica.group, List.of());
+
+        assertThat(group.lastEntry()).isEqualTo(new LogPosition(1, 2));
+        assertThat(files.forces()).isOne();
     }
 
     @Test

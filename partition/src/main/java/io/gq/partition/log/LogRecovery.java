@@ -264,13 +264,15 @@ final class LogRecovery {
         for (int i = 0; i < way.length; i++) {
             if (unused.remove(way[i].name()) != null) {
                 live.add(way[i]);
-                way[i].index().writeHeader();
+                way[i].adopt();
                 found = true;
             }
             take(way[i], tail.get(i));
         }
-        if (found) {
-            files.syncDirectory(directory); // a crash may have come between the segment and its name
+        // A segment's name is durable before the Raft log refers to it, unless that holds the payload or means another
+        // copy.
+        if (found && (!unused.isEmpty() || tail.stream().anyMatch(entry -> entry.logged() != null))) {
+            files.syncDirectory(directory);
         }
     }
 
@@ -405,7 +407,7 @@ final class LogRecovery {
                 return true;
             }
         }
-        return segment.index().find(segment.reservedRows()) != null;
+        return segment.hasUnclaimedRow();
     }
 
     private static void check(boolean condition, String trouble) throws DamagedReplicaException {

@@ -56,6 +56,7 @@ final class LogSegment {
     // The writer's side.
     private long allocatedBytes;
     private int syncedRows;
+    private volatile boolean indexNameUnsynced;
 
     // Syncing behind the writes.
     private final Object syncing = new Object();
@@ -306,6 +307,10 @@ final class LogSegment {
             int rows = from.index.rows();
             if (rows > syncedRows) {
                 from.index.file().force();
+                if (indexNameUnsynced) {
+                    files.syncDirectory(directory);
+                    indexNameUnsynced = false;
+                }
                 syncedRows = rows;
             }
         }
@@ -375,12 +380,27 @@ final class LogSegment {
         stored().log.write(payload, row.position());
         allocatedBytes = Math.max(allocatedBytes, row.endPosition());
         recovered(row);
+        stored().rows.flush(); // the file may hold another entry's row there, which a scrub would take for damage
     }
 
-    /** The claimed row's payload was found on disk; the row is written anew. */
+    /** The segment holds entries of the Raft log, but no checkpoint covers it, so its index may be lost in part or entirely. */
+    void adopt() throws IOException {
+        stored().rows.append(stored().index.header(), 0);
+        indexNameUnsynced = true;
+    }
+
+    /** The claimed row's payload was found on disk. The row is written anew, but behind, so that an idle replica has no file to sync. */
     void recovered(EntryRow row) throws IOException {
-        stored().index.add(row);
+        Stored to = stored();
+        to.rows.append(row.encode(), to.index.endPosition());
+        to.rows.writeCompletePieces();
+        to.index.note(row);
         writtenBytes = row.endPosition();
+    }
+
+    /** Whether the index file has a row after those that recovery has claimed. */
+    boolean hasUnclaimedRow() throws IOException {
+        return new EntryIndex(stored().rows.written(), name).find(reservedRows) != null;
     }
 
     private Stored openFiles() throws IOException {

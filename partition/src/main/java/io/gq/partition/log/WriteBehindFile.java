@@ -77,6 +77,11 @@ final class WriteBehindFile implements StorageFile {
         return true;
     }
 
+    /** The file without the collected appends, for reading what lies beyond them. */
+    StorageFile written() {
+        return file;
+    }
+
     /** Whether {@link #writeCompletePieces} has something to do. */
     boolean hasCompletePiece() {
         return firstIfComplete() != null;

@@ -41,6 +41,35 @@ final class JournaledLogTest {
     }
 
     @Test
+    void shouldReopenWithoutChangingTheDisk() throws Exception {
+        LogHarness harness = withSegment();
+        append(harness, 2);
+        harness.log.syncJournaled();
+        harness.log.close();
+        long before = harness.faulty.operations();
+
+        harness.open();
+
+        assertThat(harness.readAll(1000)).containsExactly(0L, 1L);
+        assertThat(harness.faulty.operations()).isEqualTo(before);
+    }
+
+    @Test
+    void shouldKeepTheIndexOfAReopenedSegmentOnceACheckpointCoversIt() throws Exception {
+        for (long seed = 0; seed < 20; seed++) {
+            LogHarness harness = new LogHarness(seed);
+            append(harness, 1);
+            harness.log.syncJournaled(); // creates the index without syncing its name
+            harness.restart();
+            harness.checkpoint();
+
+            harness.powerLoss();
+
+            assertThat(harness.readAll(1000)).as("seed %d", seed).containsExactly(0L);
+        }
+    }
+
+    @Test
     void shouldExpectToReadFromMemoryOnlyWhatWasWrittenSinceTheLastSync() throws Exception {
         LogHarness harness = withSegment();
         LogReader reader = harness.log.reader();

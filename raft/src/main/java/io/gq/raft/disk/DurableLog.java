@@ -14,8 +14,8 @@ import java.util.List;
 /**
  * A group's log as Ratis is to find it. Ratis takes every entry that it reads for synced, and so does who asks how far its log is flushed.
  * It need not be: a process that died left what it had not synced in the page cache, and after a sync that failed the page cache calls
- * clean what the disk does not have. So the open file is written anew, with the very bytes that are read, and synced. Those before it were
- * synced before they got their names.
+ * clean what the disk does not have. So the open file is written anew, with the very bytes that are read, and synced, unless
+ * {@link SyncedEnds} vouches for all of it. Those before it were synced before they got their names.
  */
 public final class DurableLog {
 
@@ -25,6 +25,7 @@ public final class DurableLog {
      * Reads a group's files, as {@link RaftLogFiles#read}, and makes them durable where this server's logs are.
      *
      * @param directory the group's {@code current} directory
+     * @param durableEnd as {@link SyncedEnds#beginOpening}
      * @param synced whether entries are acknowledged only when they are synced
      * @return what the disk has as well
      */
@@ -32,6 +33,7 @@ public final class DurableLog {
             Path directory,
             int entryBytesMax,
             long acknowledgedEnd,
+            long durableEnd,
             boolean synced,
             StorageFiles files,
             RaftLogFiles.Visitor visitor)
@@ -39,7 +41,9 @@ public final class DurableLog {
         LogTail tail = read(files, directory, entryBytesMax, acknowledgedEnd, visitor);
         if (synced) {
             List<RaftLogFiles.Segment> segments = RaftLogFiles.segments(files, directory);
-            if (!segments.isEmpty() && segments.get(segments.size() - 1).open()) {
+            if (tail.endIndex() > durableEnd
+                    && !segments.isEmpty()
+                    && segments.get(segments.size() - 1).open()) {
                 writeAnew(segments.get(segments.size() - 1).file(), files);
             }
             files.syncDirectory(directory);

@@ -21,7 +21,9 @@ record EndSlot(Kind kind, UUID id, long end) {
         /** The id is a group, and the end is the index after the last entry of its Raft log. */
         LOG,
         /** The id is the sequence and salt of a file of the write-ahead log, and the end is a position in it. */
-        WAL
+        WAL,
+        /** The id is a group whose Raft log was durable when it was last opened, and has only been appended to since. The end is 0. */
+        APPEND_ONLY
     }
 
     static final int BYTES = 64;

@@ -166,6 +166,17 @@ public final class SyncedEnds implements AutoCloseable {
     }
 
     /**
+     * Must precede reading a log in order to open it. Returns an index up to which the log's files are known to be durable as they are, or -1.
+     * It need not be synced: only a process that has died can leave files that are not durable, and the mapping outlives it.
+     */
+    public synchronized long beginOpening(GroupId group) throws IOException {
+        long end = acknowledgedEnd(group);
+        boolean appendOnly = end(appendOnlyKey(group)) != ABSENT;
+        set(appendOnlyKey(group), ABSENT);
+        return appendOnly && end != UNKNOWN_END ? end : -1;
+    }
+
+    /**
      * Checks a log that is being opened, and durably records its end, because all its entries may be acknowledged from now on.
      *
      * @throws DamagedReplicaException as {@link #checkLog}
@@ -179,9 +190,18 @@ public final class SyncedEnds implements AutoCloseable {
             }
             addLog(group);
             opened.add(group);
+            markAppendOnly(group);
         }
         if (endIndex > 0) {
             syncRequired();
+        }
+    }
+
+    private void markAppendOnly(GroupId group) {
+        try {
+            set(appendOnlyKey(group), 0);
+        } catch (IOException e) {
+            LOG.debug("the log will be synced when it is opened again group={}", group, e);
         }
     }
 
@@ -202,6 +222,7 @@ public final class SyncedEnds implements AutoCloseable {
     /** Must precede removing the entries from the index on. Durable when it returns. */
     public void lowerLog(GroupId group, long endIndex) throws IOException {
         synchronized (this) {
+            set(appendOnlyKey(group), ABSENT);
             if (endIndex < end(logKey(group))) {
                 setRequired(group, endIndex);
             }
@@ -212,6 +233,7 @@ public final class SyncedEnds implements AutoCloseable {
     /** Must precede creating an empty log, in place of any other. Durable when it returns. */
     public void resetLog(GroupId group) throws IOException {
         synchronized (this) {
+            set(appendOnlyKey(group), ABSENT);
             if (end(logKey(group)) != 0) {
                 setRequired(group, 0);
             }
@@ -262,6 +284,10 @@ public final class SyncedEnds implements AutoCloseable {
 
     private static Key logKey(GroupId group) {
         return new Key(EndSlot.Kind.LOG, group.value());
+    }
+
+    private static Key appendOnlyKey(GroupId group) {
+        return new Key(EndSlot.Kind.APPEND_ONLY, group.value());
     }
 
     private synchronized long end(Key key) {

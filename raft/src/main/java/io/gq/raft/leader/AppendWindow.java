@@ -29,6 +29,8 @@ final class AppendWindow {
     /** The groups of one connection together probe a starting broker about once in this time. */
     private static final long PROBE_SPACING_MS = 5;
 
+    private static final long OPENING_WAIT_MAX_MS = 30_000;
+
     /**
      * An append that was sent; of no more interest as data once the epoch has changed.
      *
@@ -160,6 +162,15 @@ final class AppendWindow {
     /** As {@link #delay(long)}, but the limit grows with the groups that share the connection, up to the heartbeat interval. */
     void delayProbe(long nowNanos, int groups, long heartbeatMs) {
         backOff(nowNanos, Math.max(RETRY_MAX_MS, Math.min(heartbeatMs, PROBE_SPACING_MS * groups)));
+    }
+
+    /** As {@link #delayProbe}, for a follower that will say when it has opened the group. With many groups, probing is only a fallback. */
+    void awaitOpening(long nowNanos, int groups) {
+        if (PROBE_SPACING_MS * groups > RETRY_MAX_MS) {
+            delay(nowNanos, Math.min(OPENING_WAIT_MAX_MS, PROBE_SPACING_MS * groups));
+        } else {
+            delay(nowNanos);
+        }
     }
 
     private void backOff(long nowNanos, long msMax) {

@@ -4,6 +4,7 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.raft.leader.AppendWindow.Sent;
 import io.gq.raft.transport.CommitNotice;
+import io.gq.raft.transport.NotOpenException;
 import io.gq.raft.transport.PeerLink;
 import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.transport.Support;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -63,6 +65,8 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
     private record Failure(Sent sent, IOException cause) {}
 
+    private record Opened() {}
+
     private record Answer(Sent sent, AppendEntriesReplyProto reply) {}
 
     private final ReadRounds rounds;
@@ -77,6 +81,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private final TurnTimer timer;
 
     private final Queue<Object> inbox = new ConcurrentLinkedQueue<>();
+    private final Runnable onOpened = this::opened;
     private volatile long callId;
 
     /** The last request failed: the broker may be well, but its replica is closed. */
@@ -109,7 +114,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         this.admission = admission;
         this.link = transport.link(follower.getId(), division.getMemberId().getGroupId());
         this.support = transport.support();
-        this.idle = new IdleFollower(this, link, transport);
+        this.idle = new IdleFollower(this, link, transport, rounds::isFailing);
         this.window = new AppendWindow(link.nanoTime());
         this.snapshot = new SnapshotRequest(
                 this,
@@ -136,6 +141,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         turns.start();
         // Not before: Ratis may make one and then refuse to have two, and the other would be forgotten.
         rounds.register(getServer(), this);
+        link.watchOpening(group(), onOpened);
         link.attach(this);
         notifyLogAppender();
     }
@@ -153,7 +159,16 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         turns.stop();
         idle.stop();
         link.detach(this);
+        link.unwatchOpening(group(), onOpened);
         return CompletableFuture.completedFuture(LifeCycle.State.CLOSED);
+    }
+
+    private void opened() {
+        deliverLater(new Opened());
+    }
+
+    private UUID group() {
+        return getServer().getMemberId().getGroupId().getUuid();
     }
 
     /** Ratis would run this in a thread. */
@@ -180,6 +195,10 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     /** Whether the connection's pings stand for this group's heartbeats. Thread-safe. */
     public boolean isSuspended() {
         return idle.isSuspended();
+    }
+
+    boolean isFailing() {
+        return failing;
     }
 
     /** Whether the follower's responses are merely late. Thread-safe. */
@@ -419,6 +438,10 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             onFailure(failure.sent(), failure.cause());
         } else if (event instanceof SnapshotRequest.Answer answer) {
             snapshot.onAnswer(answer);
+        } else if (event instanceof Opened) {
+            resend(); // a rejection may still be on its way, and must not start another wait
+            window.unreachable();
+            window.delay(link.nanoTime(), 0);
         }
     }
 
@@ -526,8 +549,12 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         resend();
         countFailure();
         window.unreachable();
-        window.delayProbe(
-                link.nanoTime(), link.userCount(), getServer().properties().minRpcTimeoutMs() / 2);
+        if (cause instanceof NotOpenException) {
+            window.awaitOpening(link.nanoTime(), link.userCount());
+        } else {
+            window.delayProbe(
+                    link.nanoTime(), link.userCount(), getServer().properties().minRpcTimeoutMs() / 2);
+        }
     }
 
     /** What was not acknowledged is sent again, from its first entry on. */
@@ -590,11 +617,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (entry == null) {
             return false;
         }
-        link.tell(new CommitNotice(
-                getServer().getMemberId().getGroupId().getUuid(),
-                getServer().getInfo().getCurrentTerm(),
-                entry.getIndex(),
-                entry.getTerm()));
+        link.tell(new CommitNotice(group(), getServer().getInfo().getCurrentTerm(), entry.getIndex(), entry.getTerm()));
         commitNotice.told(commit);
         return true;
     }

@@ -4,6 +4,7 @@ import io.gq.raft.transport.PeerLink;
 import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.transport.Suspension;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -22,6 +23,7 @@ final class IdleFollower implements Suspension.End {
     private final LogAppender appender;
     private final PeerLink link;
     private final PeerTransport transport;
+    private final Predicate<RaftPeerId> failing;
     private final UUID group;
 
     private long finalCallId = NONE;
@@ -29,7 +31,9 @@ final class IdleFollower implements Suspension.End {
     private boolean confirmed;
     private volatile boolean suspended;
 
-    IdleFollower(LogAppender appender, PeerLink link, PeerTransport transport) {
+    /** @param failing whether a member rejects its appends */
+    IdleFollower(LogAppender appender, PeerLink link, PeerTransport transport, Predicate<RaftPeerId> failing) {
+        this.failing = failing;
         this.appender = appender;
         this.link = link;
         this.transport = transport;
@@ -52,7 +56,10 @@ final class IdleFollower implements Suspension.End {
         RaftServer.Division leader = appender.getServer();
         RaftPeerId peer = RaftPeerId.valueOf(member.getServer().getId());
         return !peer.equals(leader.getId())
-                && !transport.link(peer, leader.getMemberId().getGroupId()).isUp();
+                && (failing.test(peer)
+                        || !transport
+                                .link(peer, leader.getMemberId().getGroupId())
+                                .isUp());
     }
 
     void accepted(AppendEntriesReplyProto reply) {

@@ -55,6 +55,11 @@ public final class ReadRounds {
         return List.copyOf(appenders.values());
     }
 
+    /** Whether the follower's last request has failed, as it does until its broker has opened the group. */
+    boolean isFailing(RaftPeerId follower) {
+        return appenders.get(follower) instanceof GroupAppender appender && appender.isFailing();
+    }
+
     /**
      * Asks the members anew.
      *

@@ -41,10 +41,15 @@ public final class RecoveredLog {
 
     /** As {@link DurableLog#read}. */
     public static RecoveredLog read(
-            Path directory, int entryBytesMax, long acknowledgedEnd, boolean synced, StorageFiles files)
+            Path directory,
+            int entryBytesMax,
+            long acknowledgedEnd,
+            long durableEnd,
+            boolean synced,
+            StorageFiles files)
             throws IOException, DamagedReplicaException {
         RecoveredLog log = new RecoveredLog(files, directory, entryBytesMax);
-        log.tail = DurableLog.read(directory, entryBytesMax, acknowledgedEnd, synced, files, log::add);
+        log.tail = DurableLog.read(directory, entryBytesMax, acknowledgedEnd, durableEnd, synced, files, log::add);
         log.vote = RaftLogFiles.readVote(files, directory);
         return log;
     }

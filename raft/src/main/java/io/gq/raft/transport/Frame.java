@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
@@ -16,8 +17,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
  *   int32  length of what follows
  *   int8   kind
  *   int64  call, chosen by who asks and repeated in the answer
- *   bytes  a protobuf message of Ratis; of FAILED: why, UTF-8; of COMMITS: {@link CommitNotice}s; of FEATURES: a byte for each;
- *          of SUSPEND: a {@link Suspension}; of RESUME: a group id; of PING and its answer: nothing
+ *   bytes  a protobuf message of Ratis; of FAILED and NOT_OPEN: why, UTF-8; of COMMITS: {@link CommitNotice}s; of FEATURES: a byte for each;
+ *          of SUSPEND: a {@link Suspension}; of RESUME and OPENED: a group id; of PING and its answer: nothing
  * </pre>
  *
  * <p>A server says what it takes besides the first five kinds right after its hello, in a frame of FEATURES, which a client that does not know
@@ -40,6 +41,12 @@ final class Frame {
     static final byte ANSWER = 64;
     static final byte FAILED = 65;
     static final byte FEATURES = 66;
+
+    /** As {@link #FAILED}, because the group is not open. {@link #OPENED} follows once it is. Older clients take it for FAILED. */
+    static final byte NOT_OPEN = 67;
+
+    /** A group that was asked for on this connection has opened. Older clients ignore it. */
+    static final byte OPENED = 68;
 
     /** The call of a frame that nobody answers. */
     static final long NO_CALL = -1;
@@ -83,7 +90,8 @@ final class Frame {
     }
 
     static ByteBuf failure(ByteBufAllocator allocator, long call, Throwable cause) {
-        return of(allocator, FAILED, call, String.valueOf(cause).getBytes(StandardCharsets.UTF_8));
+        byte kind = cause instanceof GroupMismatchException ? NOT_OPEN : FAILED;
+        return of(allocator, kind, call, String.valueOf(cause).getBytes(StandardCharsets.UTF_8));
     }
 
     static ByteBuf of(ByteBufAllocator allocator, byte kind, long call, byte[] body) {

@@ -124,6 +124,14 @@ final class PeerConnection extends FrameReader {
         return leader.toByteString().equals(sender) && led.contains(group.toByteString()) && channel.isActive();
     }
 
+    /** Tells the sender that a group has opened, if it has sent appends for it. For any thread. */
+    void opened(RaftGroupId group) {
+        if (led.contains(group.toByteString())) {
+            respond(() ->
+                    Frame.of(channel.alloc(), Frame.OPENED, Frame.NO_CALL, Suspension.encodeGroup(group.getUuid())));
+        }
+    }
+
     /** Counted from the first append on. */
     Silence silence() {
         return silence;

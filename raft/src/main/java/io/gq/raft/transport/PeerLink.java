@@ -17,8 +17,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -109,6 +111,7 @@ public final class PeerLink {
     private volatile boolean takesSuspensions;
     private final SuspendedGroups suspended;
     private final Set<User> users = new LinkedHashSet<>();
+    private final Map<UUID, Runnable> openingWatchers = new LinkedHashMap<>();
     private volatile int userCount;
     private final AtomicInteger handed = new AtomicInteger();
     private long nextCall;
@@ -189,6 +192,15 @@ public final class PeerLink {
             users.remove(user);
             userCount = users.size();
         });
+    }
+
+    /** Runs the watcher when the peer has opened the group, and after each new connection, which has missed such notices. */
+    public void watchOpening(UUID group, Runnable watcher) {
+        loop.execute(() -> openingWatchers.put(group, watcher));
+    }
+
+    public void unwatchOpening(UUID group, Runnable watcher) {
+        loop.execute(() -> openingWatchers.remove(group, watcher));
     }
 
     public int userCount() {
@@ -421,6 +433,7 @@ public final class PeerLink {
             write(outgoing.kind(), outgoing.message(), outgoing.reply());
         }
         silence.watch(made, slow, () -> tick(made));
+        List.copyOf(openingWatchers.values()).forEach(Runnable::run);
         List.copyOf(users).forEach(User::onRoom);
     }
 
@@ -545,6 +558,12 @@ public final class PeerLink {
                 suspended.resume(Suspension.decodeGroup(body));
                 return;
             }
+            if (kind == Frame.OPENED) {
+                openingWatchers
+                        .getOrDefault(Suspension.decodeGroup(body), () -> {})
+                        .run();
+                return;
+            }
             Due answered = due.remove(call);
             if (answered == null) {
                 return;
@@ -555,7 +574,8 @@ public final class PeerLink {
             if (kind == Frame.ANSWER) {
                 reply.answered(body);
             } else {
-                reply.failed(new IOException(name + " refused: " + Frame.reason(body)));
+                String reason = name + " refused: " + Frame.reason(body);
+                reply.failed(kind == Frame.NOT_OPEN ? new NotOpenException(reason) : new IOException(reason));
             }
             if (full && hasRoom()) {
                 List.copyOf(users).forEach(User::onRoom);

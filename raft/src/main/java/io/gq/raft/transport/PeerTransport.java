@@ -36,6 +36,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -206,6 +207,11 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
             }
         }
         return false;
+    }
+
+    /** The group takes appends now, which its leader would otherwise find out only with its next probe. */
+    public void opened(RaftGroupId group) {
+        connections.forEach(connection -> connection.opened(group));
     }
 
     /** The node is there again after a silence: connections over which it has owed answers for a while are made anew. */

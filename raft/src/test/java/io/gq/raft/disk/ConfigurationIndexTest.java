@@ -54,7 +54,7 @@ final class ConfigurationIndexTest {
     private void openWithStoredIndex(long index) throws IOException, DamagedReplicaException {
         Files.write(
                 directory.resolve(ConfigurationFile.NAME), configuration(index).toByteArray());
-        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, true, new NioStorageFiles())
+        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, -1, true, new NioStorageFiles())
                 .continueFrom(LogPosition.NONE);
     }
 
@@ -69,7 +69,7 @@ final class ConfigurationIndexTest {
         earlier.getConfigurationEntryBuilder().addPeersBuilder().setId(ByteString.copyFromUtf8("2-0000000000000002"));
         new ConfigurationFile(DISK, directory).written(earlier.build());
 
-        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, true, DISK)
+        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, -1, true, DISK)
                 .continueFrom(new LogPosition(1, 2));
 
         assertThat(new ConfigurationFile(DISK, directory).read()).contains(configuration(2));
@@ -80,7 +80,7 @@ final class ConfigurationIndexTest {
         Files.delete(directory.resolve(ConfigurationFile.SUM));
         FileDamage.flipLastByte(directory.resolve(ConfigurationFile.NAME));
 
-        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, true, DISK)
+        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, -1, true, DISK)
                 .continueFrom(new LogPosition(1, 1));
 
         assertThat(new ConfigurationFile(DISK, directory).read()).contains(configuration(1));
@@ -89,7 +89,7 @@ final class ConfigurationIndexTest {
     @Test
     void shouldWriteALostChecksumAgainAfterTheEntryIsPurged() throws Exception {
         Files.delete(directory.resolve(ConfigurationFile.SUM));
-        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, true, DISK)
+        RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, -1, true, DISK)
                 .continueFrom(new LogPosition(1, 9));
 
         FileDamage.flipLastByte(directory.resolve(ConfigurationFile.NAME));

@@ -166,6 +166,34 @@ final class SyncedEndsTest {
     }
 
     @Test
+    void shouldVouchForALogThatWasOnlyAppendedTo() throws Exception {
+        SyncedEnds ends = read(disk, ROOT);
+        ends.openLog(group(1), 3, -1);
+        ends.raiseLog(group(1), 7);
+
+        assertThat(read(disk, ROOT).beginOpening(group(1))).isEqualTo(7);
+        assertThat(read(disk, ROOT).beginOpening(group(1)))
+                .as("after an opening that did not finish")
+                .isNegative();
+    }
+
+    @Test
+    void shouldNotVouchForALogThatWasCutOrReplaced() throws Exception {
+        SyncedEnds ends = read(disk, ROOT);
+        for (int group = 1; group <= 3; group++) {
+            ends.openLog(group(group), 7, -1);
+        }
+
+        ends.lowerLog(group(1), 5);
+        ends.lowerLog(group(2), 9); // entries beyond the recorded end
+        ends.resetLog(group(3));
+
+        for (int group = 1; group <= 3; group++) {
+            assertThat(read(disk, ROOT).beginOpening(group(group))).isNegative();
+        }
+    }
+
+    @Test
     void shouldNotOverwriteTheFileOfItsSuccessor() throws IOException {
         SyncedEnds closed = read(disk, ROOT);
         closed.raiseLog(group(1), 1);

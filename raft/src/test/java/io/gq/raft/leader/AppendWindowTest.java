@@ -138,6 +138,16 @@ final class AppendWindowTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"3, 2", "300, 1500", "10000, 30000"})
+    void shouldRarelyProbeAFollowerThatWillSayWhenItHasOpened(int groups, long delayMs) {
+        window.failed();
+
+        window.awaitOpening(START, groups);
+
+        assertThat(window.delayNanos(START)).isEqualTo(TimeUnit.MILLISECONDS.toNanos(delayMs));
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "5, 3, -1, 9, 3", // it goes back
         "5, 5, -1, 9, 4", // and not to the same again

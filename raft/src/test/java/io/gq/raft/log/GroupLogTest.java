@@ -302,7 +302,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
                 tasks::add,
                 tasks::add,
                 tasks::add));
-        RecoveredLog recovered = RecoveredLog.read(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, true, disk);
+        RecoveredLog recovered = RecoveredLog.read(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, -1, true, disk);
         wal.ends()
                 .checkLog(new GroupId(new UUID(1, 2)), Math.max(recovered.tail().endIndex(), checkpointIndex + 1));
         recovered.continueFrom(new LogPosition(checkpointTerm, checkpointIndex));
