@@ -96,6 +96,9 @@ public final class WriteAheadLog implements AutoCloseable {
     /** Bounds how long the groups' own files lag behind on a quiet broker, and how long a copy of a record outlives its deletion. */
     static final Duration FILE_AGE_MAX = Duration.ofSeconds(30);
 
+    /** Deleting a file takes several syncs for each group in it, so a file may stay another period for each this many groups. */
+    static final int GROUPS_PER_AGE = 3_000;
+
     /** The groups of a topic are deleted one by one; waiting lets them share one change of file. */
     static final Duration ERASE_DELAY = Duration.ofSeconds(2);
 
@@ -118,6 +121,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private final Deque<Pending> queue = new ArrayDeque<>();
     private boolean writeScheduled; // guarded by queue
+    private final CreationBursts bursts;
 
     private final Object writing = new Object();
     private final SyncSpeed speed = new SyncSpeed();
@@ -125,6 +129,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private volatile @Nullable Part active;
     private Scheduler.Cancellable expiry = () -> {};
     private boolean expiresSoon;
+    private int extensions;
     private long lastSequence;
     private long retryAtNanos;
     private boolean closed;
@@ -133,6 +138,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private WriteAheadLog(Setup setup) {
         this.setup = setup;
         this.evidence = new WalEvidence(setup.files(), setup.directory(), setup.ends());
+        this.bursts = new CreationBursts(setup.nanoClock(), setup.scheduler(), this::startWriting);
         this.retryAtNanos = setup.nanoClock().getAsLong();
     }
 
@@ -224,26 +230,36 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Returns a future that completes with true once all the records are durable, or with false if the group has to sync its own files. */
     CompletableFuture<Boolean> append(List<WalRecord> records, Member member) {
-        Pending pending = new Pending(records, member, new CompletableFuture<>());
-        boolean schedule;
-        synchronized (queue) {
-            queue.add(pending);
-            schedule = !writeScheduled;
-            writeScheduled = true;
-        }
-        if (schedule) {
-            scheduleWrite();
+        Pending pending = enqueue(records, member);
+        if (pending.first().kind() == WalRecord.Kind.CREATE) {
+            bursts.queued();
+        } else {
+            startWriting();
         }
         return pending.logged();
     }
 
-    /** As {@link #append}, but writes on the calling thread. */
-    boolean appendNow(WalRecord record, Member member) {
-        Pending pending = new Pending(List.of(record), member, new CompletableFuture<>());
+    private Pending enqueue(List<WalRecord> records, Member member) {
+        Pending pending = new Pending(records, member, new CompletableFuture<>());
         synchronized (queue) {
             queue.add(pending);
         }
-        return await(pending.logged());
+        return pending;
+    }
+
+    private void startWriting() {
+        synchronized (queue) {
+            if (writeScheduled || queue.isEmpty()) {
+                return;
+            }
+            writeScheduled = true;
+        }
+        scheduleWrite();
+    }
+
+    /** As {@link #append}, but writes on the calling thread. */
+    boolean appendNow(WalRecord record, Member member) {
+        return await(enqueue(List.of(record), member).logged());
     }
 
     /** Writes on the calling thread until a result of {@link #append} is known. */
@@ -388,6 +404,7 @@ public final class WriteAheadLog implements AutoCloseable {
         active = part; // first, or reclaim() would take it for a full file
         parts.add(part);
         expiresSoon = false;
+        extensions = 0;
         expireAfter(FILE_AGE_MAX);
         return part;
     }
@@ -398,10 +415,22 @@ public final class WriteAheadLog implements AutoCloseable {
         expiry = setup.scheduler().after(delay, () -> setup.background().execute(() -> expire(sequence)));
     }
 
+    /** A file that is not full waits for the older ones. At {@link #FILES_MAX}, every group would pay for syncs of its own. */
     private void expire(long sequence) {
         synchronized (writing) {
-            if (sequence == lastSequence) {
+            Part part = active;
+            if (part == null || sequence != lastSequence) {
+                return;
+            }
+            boolean due = expiresSoon
+                    ? parts.size() < FILES_MAX
+                    : parts.size() == 1 && extensions >= part.members().size() / GROUPS_PER_AGE;
+            if (due) {
                 seal();
+            } else {
+                extensions++;
+                expireAfter(FILE_AGE_MAX);
+                reclaimSoon();
             }
         }
     }
@@ -557,12 +586,22 @@ public final class WriteAheadLog implements AutoCloseable {
         return unrestored.stream().anyMatch(part.members()::containsKey);
     }
 
+    /** A group's sync also covers its records in the later files that are complete, which lets a slow broker catch up. */
+    @SuppressWarnings("ReferenceEquality")
+    private void syncMembers(Part part) throws IOException {
+        List<Part> sealed = parts.stream().filter(other -> other != active).toList();
+        Parallel.forEach(List.copyOf(part.members().entrySet()), setup.background(), member -> {
+            member.getValue().sync();
+            sealed.forEach(other -> other.members().replace(member.getKey(), member.getValue(), SYNCED));
+        });
+    }
+
     private boolean delete(Part part) {
         try {
             if (isNeededToRestore(part)) {
                 return false;
             }
-            Parallel.forEach(List.copyOf(part.members().values()), setup.background(), Member::sync);
+            syncMembers(part);
             setup.ends().setWalFile(part.file().id(), 0);
             setup.ends().sync();
             synchronized (writing) {

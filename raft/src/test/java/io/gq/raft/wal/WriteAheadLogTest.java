@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -199,6 +201,62 @@ final class WriteAheadLogTest {
         runTasks();
 
         assertThat(disk.list(DIRECTORY)).isEmpty();
+    }
+
+    @Test
+    void shouldKeepTakingRecordsWhileAnOldFileCannotBeDeleted() throws IOException {
+        WriteAheadLog wal = open(1 << 20);
+        AtomicBoolean stuck = new AtomicBoolean(true);
+        WriteAheadLog.Member slow = () -> {
+            if (stuck.get()) {
+                throw new IOException("not yet");
+            }
+        };
+
+        for (int period = 0; period < 10; period++) {
+            assertThat(wal.appendNow(record(GROUP), slow))
+                    .as("period %d", period)
+                    .isTrue();
+            passPeriod();
+        }
+        stuck.set(false);
+        passPeriod();
+        passPeriod();
+
+        assertThat(disk.list(DIRECTORY)).isEmpty();
+    }
+
+    @Test
+    void shouldKeepAFileWithManyGroupsLonger() throws IOException {
+        WriteAheadLog wal = open(1 << 20);
+        for (int group = 0; group < WriteAheadLog.GROUPS_PER_AGE; group++) {
+            CompletableFuture<?> unused = wal.append(List.of(record(new GroupId(new UUID(1, group)))), SYNCS);
+        }
+        runTasks();
+
+        passPeriod();
+        assertThat(disk.list(DIRECTORY)).hasSize(1);
+        passPeriod();
+        assertThat(disk.list(DIRECTORY)).isEmpty();
+    }
+
+    @Test
+    void shouldSyncAGroupOnceForAllFullFiles() throws IOException {
+        WriteAheadLog wal = open(1);
+        AtomicInteger syncs = new AtomicInteger();
+        WriteAheadLog.Member member = syncs::incrementAndGet;
+        wal.appendNow(record(GROUP), member);
+        wal.appendNow(record(GROUP), member);
+
+        runTasks();
+
+        assertThat(disk.list(DIRECTORY)).isEmpty();
+        assertThat(syncs).hasValue(1);
+    }
+
+    private void passPeriod() {
+        scheduler.advance(WriteAheadLog.FILE_AGE_MAX);
+        runTasks();
     }
 
     @Test
