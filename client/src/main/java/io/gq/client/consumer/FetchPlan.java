@@ -37,12 +37,16 @@ final class FetchPlan {
             int node = tooEarly ? 0 : nodeOf(partition, choice, failures);
             if (node == 0) {
                 pending = true;
-            } else if (partition.bufferedBytes >= 2 * config.partitionBytes()) {
+            } else if (isFull(partition, config)) {
                 full.add(node);
             } else {
                 byNode.computeIfAbsent(node, n -> new ArrayList<>()).add(partition);
             }
         }
+    }
+
+    static boolean isFull(PartitionFetch partition, ConsumerConfig config) {
+        return partition.bufferedBytes >= 2 * config.partitionBytes();
     }
 
     /** The node to be asked; 0 where none can be now. */

@@ -26,17 +26,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps chunks ready for a consumer: one fetch at a time is under way to each broker, for all partitions read there that have room.
+ * An assignment that may not fit in one request is divided into slices, each with fetches of its own.
  * What cannot be reached is turned away from and tried again. Its monitor guards the partitions; safe for use by many threads.
  */
 final class Fetcher {
 
     /** How long the other partitions may take before an unreadable one is reported. It also paces a caller that polls again. */
     private static final long UNREADABLE_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private record Target(int node, int slice) {}
 
     private final ClientRuntime runtime;
     private final ConsumerConfig config;
@@ -49,12 +53,13 @@ final class Fetcher {
     private final Map<TopicPartition, PartitionFetch> partitions = new LinkedHashMap<>();
 
     @GuardedBy("this")
-    private final Map<Integer, FetchCall> underWay = new HashMap<>();
+    private final Map<Target, FetchCall> underWay = new HashMap<>();
 
     @GuardedBy("this")
     private final Deque<Chunk> ready = new ArrayDeque<>();
 
     private final Runnable metadataListener = this::metadataChanged;
+    private final AtomicBoolean pumpDue = new AtomicBoolean();
     /** Topics of which new partitions are read as well. */
     @GuardedBy("this")
     private Set<String> followed = Set.of();
@@ -78,7 +83,7 @@ final class Fetcher {
         this.config = config;
         this.choice = new ReplicaChoice(runtime, config, rack);
         this.failures = new FetchFailures(runtime, config, this::pump, this::wake);
-        this.lookups = new SeekLookups(runtime, config.level(), isolation, this, failures, this::pump);
+        this.lookups = new SeekLookups(runtime, config.level(), isolation, this, failures, this::pumpSoon);
         runtime.metadata().listen(metadataListener);
     }
 
@@ -120,7 +125,7 @@ final class Fetcher {
         interruptFetch(partition);
         ready.removeIf(chunk -> chunk.partition == partition);
         partition.notBeforeNanos = now();
-        pump();
+        pumpSoon();
     }
 
     synchronized long position(TopicPartition tp) {
@@ -149,7 +154,7 @@ final class Fetcher {
      */
     synchronized @Nullable Chunk take(long waitNanos) throws InterruptedException {
         long startNanos = now();
-        pump();
+        boolean pumped = false;
         while (true) {
             for (Iterator<Chunk> chunks = ready.iterator(); chunks.hasNext(); ) {
                 Chunk chunk = chunks.next();
@@ -160,6 +165,10 @@ final class Fetcher {
                 if (!stale && !paused(chunk)) {
                     return chunk;
                 }
+            }
+            if (!pumped) {
+                pump();
+                pumped = true;
             }
             for (PartitionFetch partition : partitions.values()) {
                 GqException failure = partition.failure;
@@ -238,10 +247,13 @@ final class Fetcher {
     synchronized void finished(Chunk chunk) {
         if (!stale(chunk)) {
             PartitionFetch partition = chunk.partition;
+            boolean wasFull = FetchPlan.isFull(partition, config);
             partition.bufferedBytes -= chunk.bytes;
             partition.position = Math.max(partition.position, chunk.nextOffset);
             partition.corruptions = 0;
-            pump();
+            if (wasFull) {
+                pump();
+            }
         }
     }
 
@@ -327,26 +339,44 @@ final class Fetcher {
         notifyAll();
     }
 
+    /** Each pump looks at all partitions, so the changes of many share one. */
+    private void pumpSoon() {
+        if (pumpDue.compareAndSet(false, true)) {
+            runtime.loop().execute(() -> {
+                pumpDue.set(false);
+                pump();
+            });
+        }
+    }
+
     /** Sends every fetch that can be sent. */
     private synchronized void pump() {
         if (closed) {
             return;
         }
         lookups.start(partitions.values());
-        FetchPlan plan = new FetchPlan(List.copyOf(partitions.values()), choice, failures, config, now());
+        List<List<PartitionFetch>> slices = RequestSlices.of(List.copyOf(partitions.values()));
+        for (int slice = 0; slice < slices.size(); slice++) {
+            pump(slice, new FetchPlan(slices.get(slice), choice, failures, config, now()));
+        }
+    }
+
+    @GuardedBy("this")
+    private void pump(int slice, FetchPlan plan) {
         plan.byNode().forEach((node, list) -> {
-            FetchCall present = underWay.get(node);
+            Target target = new Target(node, slice);
+            FetchCall present = underWay.get(target);
             if (present != null && present.waitMs > FetchPlan.WAIT_PENDING_MS) {
                 for (PartitionFetch freed : present.interrupt()) { // it may wait for long, and not for these
                     if (partitions.get(freed.topicPartition) == freed) {
                         list.add(freed);
                     }
                 }
-                underWay.remove(node);
+                underWay.remove(target);
                 present = null;
             }
             if (present == null) {
-                fetch(node, list, plan.waitMs(node));
+                fetch(target, list, plan.waitMs(node));
             }
         });
     }
@@ -357,12 +387,13 @@ final class Fetcher {
         FetchCall call = partition.fetch;
         if (call != null) {
             call.interrupt();
-            underWay.remove(call.node, call);
+            underWay.values().remove(call);
         }
     }
 
     @GuardedBy("this")
-    private void fetch(int node, List<PartitionFetch> wanted, int waitMs) {
+    private void fetch(Target target, List<PartitionFetch> wanted, int waitMs) {
+        int node = target.node();
         Optional<BrokerAddress> address = runtime.metadata().view().address(node);
         if (address.isEmpty()) {
             GqException reason =
@@ -373,7 +404,7 @@ final class Fetcher {
         Collections.rotate(wanted, rotation++ % wanted.size());
         FetchCall call = new FetchCall(node, waitMs, wanted);
         wanted.forEach(partition -> partition.fetch = call);
-        underWay.put(node, call);
+        underWay.put(target, call);
         CompletableFuture<FetchResponse> answer = call.send(runtime, config, isolation, address.get());
         Futures.whenDone(answer, (response, failure) -> {
             if (failure == null && !Thread.holdsLock(this)) {
@@ -389,7 +420,7 @@ final class Fetcher {
     }
 
     private synchronized void answered(FetchCall call, @Nullable FetchResponse answer, @Nullable GqException failure) {
-        underWay.remove(call.node, call);
+        underWay.values().remove(call);
         for (int i = 0; i < call.partitions.size(); i++) {
             PartitionFetch partition = call.partitions.get(i);
             boolean current = partition.fetch == call;

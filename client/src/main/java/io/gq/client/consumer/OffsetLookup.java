@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks offsets up at the leaders of their partitions, one request a broker, again while that may help and time is left. Runs on
+ * Looks offsets up at the leaders of their partitions, in few requests per broker, again while that may help and time is left. Runs on
  * the client's loop.
  */
 final class OffsetLookup {
@@ -116,11 +116,12 @@ final class OffsetLookup {
                 byNode.computeIfAbsent(node(view), n -> new ArrayList<>()).add(tp);
             }
         }
-        underWay = byNode.size();
-        byNode.forEach(this::ask);
-        if (underWay == 0) {
-            roundDone();
-        }
+        underWay = 1; // the round must not end while its requests are being sent
+        byNode.forEach((node, partitions) -> RequestSlices.of(partitions).forEach(slice -> {
+            underWay++;
+            ask(node, slice);
+        }));
+        requestEnded();
     }
 
     /** The leader; without one, any replica that is alive, where the level allows. */
@@ -207,8 +208,12 @@ final class OffsetLookup {
                 fail(tp, reason);
             }
         }
+        requestEnded();
+    }
+
+    private void requestEnded() {
         underWay--;
-        if (underWay <= 0) {
+        if (underWay == 0) {
             roundDone();
         }
     }

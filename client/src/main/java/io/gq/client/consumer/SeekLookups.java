@@ -28,7 +28,7 @@ final class SeekLookups {
 
     /**
      * @param monitor the fetcher's; whoever waits at it is told of each answer
-     * @param pump asks for what can be asked for by then; called without the monitor
+     * @param pump soon asks for what can be asked for by then; called without the monitor
      */
     SeekLookups(
             ClientRuntime runtime,
@@ -82,6 +82,6 @@ final class SeekLookups {
             }
             monitor.notifyAll();
         }
-        runtime.loop().execute(pump); // once, after all that were found by the same answer
+        pump.run(); // once, after all that were found by the same answer
     }
 }

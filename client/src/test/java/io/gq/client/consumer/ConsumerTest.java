@@ -70,6 +70,24 @@ class ConsumerTest {
     }
 
     @Test
+    void shouldReadMorePartitionsFromABrokerThanARequestMayName() {
+        cluster.createTopic("wide", 3_300);
+        TopicPartition last = new TopicPartition("wide", 3_299);
+        produce(last, Compression.NONE, 0, 5);
+
+        try (Consumer consumer = client.consumer().build()) {
+            List<TopicPartition> all = consumer.partitionsOf("wide");
+            assertThat(consumer.endOffsets(all, ReadLevel.LEADER))
+                    .hasSize(3_300)
+                    .containsEntry(last, 5L);
+            consumer.assign(all);
+            consumer.seekToStart(all);
+
+            assertThat(read(consumer, 5)).isEqualTo(values(0, 5));
+        }
+    }
+
+    @Test
     void shouldGoWhereItIsToldTo() {
         produce(T0, Compression.NONE, 0, 20);
         try (Consumer consumer = client.consumer().start(OffsetReset.LATEST).build()) {

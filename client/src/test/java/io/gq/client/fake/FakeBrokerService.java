@@ -268,6 +268,9 @@ final class FakeBrokerService extends BrokerGrpc.BrokerImplBase {
     @Override
     public void fetch(FetchRequest request, StreamObserver<FetchResponse> out) {
         broker.awaitUnfrozen();
+        if (rejectsCount(request.getPartitionsCount(), out)) {
+            return;
+        }
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getMaxWaitMs());
         FetchResponse answer;
         synchronized (cluster) {
@@ -334,9 +337,21 @@ final class FakeBrokerService extends BrokerGrpc.BrokerImplBase {
         }
     }
 
+    private static boolean rejectsCount(int partitions, StreamObserver<?> out) {
+        if (partitions > 1_000) {
+            out.onError(Status.INVALID_ARGUMENT
+                    .withDescription("partitions: " + partitions + " (expected: 1 to 1000)")
+                    .asRuntimeException());
+        }
+        return partitions > 1_000;
+    }
+
     @Override
     public void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> out) {
         broker.awaitUnfrozen();
+        if (rejectsCount(request.getPartitionsCount(), out)) {
+            return;
+        }
         ListOffsetsResponse.Builder answer = ListOffsetsResponse.newBuilder();
         synchronized (cluster) {
             request.getPartitionsList().forEach(p -> answer.addPartitions(listOffset(p, request.getReadLevel())));
