@@ -137,7 +137,7 @@ public final class Drill {
             target.startBrokers(); // nobody else can lead
         }
         long endNs = System.nanoTime();
-        awaitAcknowledgements("new leaders of partitions " + led, led, endNs);
+        awaitAcknowledgements("new leaders of the " + led.size() + " partitions of node " + victim, led, endNs);
         long backNs = System.nanoTime();
         Map<Integer, Long> gaps = new TreeMap<>();
         List<Long> pauses = new ArrayList<>();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /** What the drill does to a broker. */
 public enum Fault {
@@ -40,11 +41,11 @@ public enum Fault {
         switch (this) {
             case KILL -> {
                 broker.destroyForcibly();
-                awaitExit(broker);
+                awaitExit(broker, Fault::runs);
             }
             case STOP -> {
                 broker.destroy();
-                awaitExit(broker);
+                awaitExit(broker, Fault::runs);
             }
             case PAUSE -> signal(broker, "STOP");
         }
@@ -57,7 +58,7 @@ public enum Fault {
      */
     void end(ProcessHandle broker, Duration pause) throws DrillFailure {
         switch (this) {
-            case KILL, STOP -> {}
+            case KILL, STOP -> awaitExit(broker, ProcessHandle::isAlive);
             case PAUSE -> {
                 try {
                     TimeUnit.NANOSECONDS.sleep(pause.toNanos());
@@ -75,10 +76,15 @@ public enum Fault {
         return this != PAUSE;
     }
 
+    /** A process that has ended is alive until its parent reaps it, which can take longer than a failover. It has no executable meanwhile. */
+    static boolean runs(ProcessHandle process) {
+        return process.isAlive() && process.info().command().isPresent();
+    }
+
     /** Not by {@link ProcessHandle#onExit}, which looks at a process that is no child only every 300 ms. */
-    private void awaitExit(ProcessHandle broker) throws DrillFailure {
+    private void awaitExit(ProcessHandle broker, Predicate<ProcessHandle> present) throws DrillFailure {
         long deadline = System.nanoTime() + EXIT_TIMEOUT.toNanos();
-        while (broker.isAlive()) {
+        while (present.test(broker)) {
             if (System.nanoTime() - deadline > 0) {
                 throw new DrillFailure("broker process " + broker.pid() + " is still running " + EXIT_TIMEOUT
                         + " after it was " + done);

@@ -196,7 +196,7 @@ class DrillTest {
 
         private boolean silent(int leader) {
             ProcessHandle process = brokers.get(leader);
-            if (process == null || process.isAlive()) {
+            if (process == null || Fault.runs(process)) {
                 goneSinceNanos.remove(leader);
                 return false;
             }
