@@ -197,7 +197,8 @@ while :; do
     say "still waiting after $((SECONDS - begin)) s:"
     tell_waiting
   fi
-  sleep 0.25
+  # A slow start is one with many partitions, and each health check looks at all of them.
+  if [ $((SECONDS - begin)) -lt 20 ]; then sleep 0.25; else sleep 1; fi
 done
 
 kafka_address() {

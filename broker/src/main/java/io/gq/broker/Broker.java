@@ -48,6 +48,7 @@ public final class Broker implements AutoCloseable {
     private static final Duration READY_INTERVAL_WHEN_LARGE = Duration.ofSeconds(1);
 
     private static final int REPLICAS_CHECKED_OFTEN_MAX = 200;
+    private static final int REPLICAS_CHECKED_OFTEN_WHILE_STARTING_MAX = 1_500;
 
     /** The parts that start once the node belongs to a cluster. */
     private record Joined(NodeLiveness liveness, NodeLeaders leaders, NodeHosting hosting, NodeDuties duties) {
@@ -249,7 +250,8 @@ public final class Broker implements AutoCloseable {
                 }
             } finally {
                 boolean large = state.hosted().all().size() > REPLICAS_CHECKED_OFTEN_MAX;
-                watchReadiness(readiness, serving && large ? READY_INTERVAL_WHEN_LARGE : READY_INTERVAL);
+                boolean huge = state.hosted().all().size() > REPLICAS_CHECKED_OFTEN_WHILE_STARTING_MAX;
+                watchReadiness(readiness, huge || (serving && large) ? READY_INTERVAL_WHEN_LARGE : READY_INTERVAL);
             }
         });
     }

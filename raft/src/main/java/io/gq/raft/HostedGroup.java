@@ -50,6 +50,9 @@ final class HostedGroup implements AppendGate.Log {
     private volatile @Nullable Admission admission;
     private volatile RatisStateMachine machine;
 
+    /** The broker asks for every group's role several times a second, and the server's lookup would be half of that cost. */
+    private volatile RaftServer.@Nullable Division lastDivision;
+
     HostedGroup(
             GroupId id,
             RaftServer server,
@@ -169,7 +172,12 @@ final class HostedGroup implements AppendGate.Log {
     }
 
     RaftServer.Division division() throws IOException {
-        return server.getDivision(raftId());
+        RaftServer.Division known = lastDivision;
+        if (known == null || !known.getInfo().isAlive()) {
+            known = server.getDivision(raftId());
+            lastDivision = known;
+        }
+        return known;
     }
 
     /** True where the configuration in force here is without this replica. */

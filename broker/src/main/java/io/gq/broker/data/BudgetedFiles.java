@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BudgetedFiles implements StorageFiles {
     /** How many files are passed over in search of one that is unused and needs no sync. */
-    private static final int SEARCH_MAX = 256;
+    private static final int SEARCH_MAX = 32;
 
     private final StorageFiles files;
     private final int openMax;

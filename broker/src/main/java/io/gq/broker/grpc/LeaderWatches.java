@@ -6,7 +6,6 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
 import io.gq.core.service.ClusterService;
-import io.gq.core.service.ClusterService.Leader;
 import io.gq.core.service.ClusterService.PartitionLeader;
 import io.gq.core.service.ClusterService.TopicLeaders;
 import io.gq.core.service.ClusterService.TopicsState;
@@ -87,14 +86,32 @@ final class LeaderWatches {
         }
     }
 
-    private record Place(TopicId topic, int partition) {}
+    /** Both lists are ordered by partition. */
+    private static void addChanges(TopicLeaders topic, List<PartitionLeader> before, LeaderNews.Builder news) {
+        TopicRef ref = TopicRef.newBuilder()
+                .setName(topic.name())
+                .setId(Wire.topicId(topic.id()))
+                .build();
+        int next = 0;
+        for (PartitionLeader led : topic.partitions()) {
+            while (next < before.size() && before.get(next).partition() < led.partition()) {
+                next++;
+            }
+            if (next == before.size() || !before.get(next).equals(led)) {
+                news.addLeaders(NewLeader.newBuilder()
+                        .setTopic(ref)
+                        .setPartition(led.partition())
+                        .setLeader(Responses.leader(led.leader())));
+            }
+        }
+    }
 
     /** One stream. Its monitor guards it and what it was told. */
     private final class Watch {
         private final Connection connection;
         private final List<String> topics;
         private final ServerCallStreamObserver<LeaderNews> out;
-        private Map<Place, Leader> told = Map.of();
+        private Map<TopicId, List<PartitionLeader>> told = Map.of();
         private TopicsState toldTopics = new TopicsState(0, Map.of());
         private boolean ended;
 
@@ -110,22 +127,10 @@ final class LeaderWatches {
                 return;
             }
             LeaderNews.Builder news = LeaderNews.newBuilder();
-            Map<Place, Leader> now = new HashMap<>();
+            Map<TopicId, List<PartitionLeader>> now = new HashMap<>();
             for (TopicLeaders topic : cluster.leaders(connection.principal(), connection.listener(), topics)) {
-                TopicRef ref = TopicRef.newBuilder()
-                        .setName(topic.name())
-                        .setId(Wire.topicId(topic.id()))
-                        .build();
-                for (PartitionLeader led : topic.partitions()) {
-                    Place place = new Place(topic.id(), led.partition());
-                    now.put(place, led.leader());
-                    if (!led.leader().equals(told.get(place))) {
-                        news.addLeaders(NewLeader.newBuilder()
-                                .setTopic(ref)
-                                .setPartition(led.partition())
-                                .setLeader(Responses.leader(led.leader())));
-                    }
-                }
+                now.put(topic.id(), topic.partitions());
+                addChanges(topic, told.getOrDefault(topic.id(), List.of()), news);
             }
             told = now;
             TopicsState present = cluster.topics(connection.principal(), topics);

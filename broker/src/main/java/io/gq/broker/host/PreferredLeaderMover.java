@@ -6,12 +6,14 @@ import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
 import io.gq.core.time.Scheduler;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -62,6 +64,10 @@ public final class PreferredLeaderMover {
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final Map<Misplacement, Long> waitingSince = new HashMap<>();
+
+    /** Those that had waited long enough at the last tick. */
+    private final Queue<Map.Entry<Misplacement, MisplacedLeader>> due = new ArrayDeque<>();
+
     private boolean stopped;
     private int underWay;
     private int failures;
@@ -93,12 +99,14 @@ public final class PreferredLeaderMover {
         config = changed;
         ticking.cancel();
         waitingSince.clear();
+        due.clear();
         failures = 0;
         start();
     }
 
     public synchronized void stop() {
         stopped = true;
+        due.clear();
         ticking.cancel();
     }
 
@@ -106,7 +114,7 @@ public final class PreferredLeaderMover {
         long now = nanoClock.getAsLong();
         Map<Misplacement, MisplacedLeader> ready = new HashMap<>();
         for (MisplacedLeader leader : misplaced.get()) {
-            if (takesOver.test(leader.preferred()) && leader.lag() <= LAG_MAX) {
+            if (isReady(leader)) {
                 ready.put(new Misplacement(leader.group(), leader.term(), leader.preferred()), leader);
             }
         }
@@ -115,13 +123,29 @@ public final class PreferredLeaderMover {
         // Whoever waits longest first: one that failed waits anew, behind the others.
         List<Map.Entry<Misplacement, Long>> waiting = new ArrayList<>(waitingSince.entrySet());
         waiting.sort(Comparator.comparingLong(entry -> entry.getValue() - now));
+        due.clear();
         for (Map.Entry<Misplacement, Long> entry : waiting) {
-            if (now - entry.getValue() >= config.delay().toNanos() && mayMove(now)) {
-                Misplacement due = entry.getKey();
-                waitingSince.remove(due);
-                move(Objects.requireNonNull(ready.get(due)), now);
+            if (now - entry.getValue() >= config.delay().toNanos()) {
+                due.add(Map.entry(entry.getKey(), Objects.requireNonNull(ready.get(entry.getKey()))));
             }
         }
+        moveDue();
+    }
+
+    /** Also runs after each success. At a few moves per tick, thousands of leaders would take a quarter of an hour. */
+    private synchronized void moveDue() {
+        long now = nanoClock.getAsLong();
+        while (!due.isEmpty() && mayMove(now)) {
+            Map.Entry<Misplacement, MisplacedLeader> next = due.remove();
+            if (isReady(next.getValue())) {
+                waitingSince.remove(next.getKey());
+                move(next.getValue(), now);
+            }
+        }
+    }
+
+    private boolean isReady(MisplacedLeader leader) {
+        return takesOver.test(leader.preferred()) && leader.lag() <= LAG_MAX;
     }
 
     private boolean mayMove(long now) {
@@ -136,6 +160,9 @@ public final class PreferredLeaderMover {
             restUntil = failedAt + config.delay().toNanos() * (1L << (failures - 1));
         } else if (begun - failedAt >= 0) {
             failures = 0; // one that began before the last failure says nothing
+        }
+        if (succeeded && !due.isEmpty()) {
+            scheduler.after(Duration.ZERO, this::moveDue); // not on the thread that completed the move
         }
     }
 

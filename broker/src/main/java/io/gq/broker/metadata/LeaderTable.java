@@ -3,7 +3,10 @@ package io.gq.broker.metadata;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.replication.History;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -25,8 +28,8 @@ public final class LeaderTable {
     private final ConcurrentHashMap<GroupId, Leader> lastLeaders = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<GroupId, Long> ends = new ConcurrentHashMap<>();
 
-    /** The claims that each broker made last, as long as repeating them would change nothing. */
-    private final ConcurrentHashMap<NodeId, Map<GroupId, Long>> applied = new ConcurrentHashMap<>();
+    /** The claims that each broker made last, except those that would change something if it repeated them. Guarded by itself. */
+    private final Map<NodeId, Map<GroupId, Long>> applied = new HashMap<>();
 
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -62,22 +65,22 @@ public final class LeaderTable {
         return end == null ? OptionalLong.empty() : OptionalLong.of(end);
     }
 
-    /** Takes all claims of one broker: groups it no longer names are leaderless unless another broker claimed them. The map must not change afterwards. */
+    /** Takes all claims of one broker: groups it no longer names are leaderless unless another broker claimed them. */
     public void claims(NodeId node, Map<GroupId, Long> ledTerms) {
-        boolean changed;
+        boolean changed = false;
         synchronized (applied) {
-            if (ledTerms.equals(applied.get(node))) {
-                return;
-            }
-            changed = leaders.entrySet()
-                    .removeIf(e -> e.getValue().node().equals(node) && !ledTerms.containsKey(e.getKey()));
-            if (changed) {
-                applied.clear(); // a claim that had lost to one of these counts again
-            }
+            Map<GroupId, Long> before = applied.computeIfAbsent(node, first -> new HashMap<>());
             for (Map.Entry<GroupId, Long> claim : ledTerms.entrySet()) {
-                changed |= claim(node, claim.getKey(), claim.getValue());
+                if (!claim.getValue().equals(before.get(claim.getKey()))) {
+                    before.put(claim.getKey(), claim.getValue());
+                    changed |= claim(node, claim.getKey(), claim.getValue());
+                }
             }
-            applied.put(node, ledTerms);
+            if (before.size() > ledTerms.size()) {
+                for (GroupId group : List.copyOf(before.keySet())) {
+                    changed |= !ledTerms.containsKey(group) && withdraw(node, group);
+                }
+            }
         }
         if (changed) {
             listeners.forEach(Runnable::run);
@@ -115,6 +118,17 @@ public final class LeaderTable {
     /** Sets the callback that receives the term of each new leader of a group that was recovered from one replica. It must not block. */
     public void onRecoveredLeader(ObjLongConsumer<GroupId> listener) {
         recoveredLeaders = listener;
+    }
+
+    private boolean withdraw(NodeId node, GroupId group) {
+        Objects.requireNonNull(applied.get(node)).remove(group);
+        Leader leader = leaders.get(group);
+        if (leader == null || !leader.node().equals(node)) {
+            return false;
+        }
+        leaders.remove(group);
+        applied.values().forEach(claims -> claims.remove(group)); // a claim that had lost to this one counts again
+        return true;
     }
 
     private boolean claim(NodeId node, GroupId group, long term) {

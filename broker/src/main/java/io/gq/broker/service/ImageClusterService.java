@@ -136,12 +136,14 @@ public final class ImageClusterService implements ClusterService {
     @Override
     public List<TopicLeaders> leaders(Principal principal, String listener, List<String> topics) {
         List<TopicLeaders> known = new ArrayList<>();
+        Map<LeaderTable.Leader, Leader> described = new HashMap<>(); // thousands of partitions have a few between them
+        Function<LeaderTable.Leader, Leader> describe = leader -> reachable(leader, listener);
         for (TopicImage topic : named(images.image(), topics)) {
             List<PartitionLeader> led = new ArrayList<>();
             for (PartitionImage partition : topic.partitions()) {
                 leaders.leaderOf(partition.group())
-                        .ifPresent(leader ->
-                                led.add(new PartitionLeader(partition.partition(), reachable(leader, listener))));
+                        .ifPresent(leader -> led.add(new PartitionLeader(
+                                partition.partition(), described.computeIfAbsent(leader, describe))));
             }
             known.add(new TopicLeaders(topic.id(), topic.name(), led));
         }

@@ -8,14 +8,17 @@ import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
 import io.gq.core.time.Scheduler;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PreferredLeaderMoverTest {
@@ -26,7 +29,29 @@ class PreferredLeaderMoverTest {
     private final AtomicLong nanos = new AtomicLong();
     private final List<PreferredLeaderMover.MisplacedLeader> misplaced = new ArrayList<>();
     private final Set<NodeId> there = new HashSet<>(Set.of(OTHER));
+    private final Queue<Runnable> soon = new ArrayDeque<>();
     private final PreferredLeaderMover mover = mover(true);
+
+    @Test
+    void shouldStartTheNextMoveWithoutWaitingForATick() {
+        List<FakeLeader> all = IntStream.range(0, 10).mapToObj(this::leader).toList();
+        mover.tick();
+        pass(DELAY);
+        mover.tick();
+        FakeLeader behind =
+                all.stream().filter(leader -> leader.moves == 0).findFirst().orElseThrow();
+        behind.lag = 101;
+
+        for (int round = 1; round <= 4; round++) {
+            assertThat(moves(all)).isEqualTo(2 * round);
+            all.stream().filter(leader -> leader.moves > 0).forEach(FakeLeader::moved);
+            while (!soon.isEmpty()) {
+                soon.remove().run();
+            }
+        }
+
+        assertThat(all).filteredOn(leader -> leader.moves == 0).containsExactly(behind);
+    }
 
     @Test
     void shouldMoveAFewAtATimeWhenTheOtherHasBeenThereForAWhile() {
@@ -179,7 +204,8 @@ class PreferredLeaderMoverTest {
                 new Scheduler() {
                     @Override
                     public Cancellable after(Duration delay, Runnable task) {
-                        throw new AssertionError("ticks come by hand");
+                        soon.add(task);
+                        return () -> {};
                     }
 
                     @Override

@@ -64,6 +64,20 @@ final class LeaderTableTest {
     }
 
     @Test
+    void shouldCountAnOutvotedClaimAgainOnlyOnceItIsRepeated() {
+        LeaderTable leaders = new LeaderTable();
+        GroupId group = new GroupId(new UUID(7, 7));
+        leaders.claims(new NodeId(1), Map.of(group, 1L));
+        leaders.claims(new NodeId(2), Map.of(group, 2L));
+
+        leaders.silent(new NodeId(2));
+        assertThat(leaders.leaderOf(group)).isEmpty();
+
+        leaders.claims(new NodeId(1), Map.of(group, 1L));
+        assertThat(leaders.leaderOf(group)).contains(new LeaderTable.Leader(new NodeId(1), 1));
+    }
+
+    @Test
     void shouldTellListenersOfChangesOnly() {
         AtomicInteger told = new AtomicInteger();
         table.onChange(told::incrementAndGet);
