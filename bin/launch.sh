@@ -154,7 +154,8 @@ case $main in
     done
     # ThreadPriorityPolicy: beacons, elections and the quick compiler run before other work.
     # G1HeapRegionSize: G1 starts a collection for arrays of half a region or more, and a fetch reads 1 MB per partition.
-    collector="-XX:+UseG1GC -XX:G1HeapRegionSize=4m"
+    # MaxGCPauseMillis: G1 overshoots its default of 200 ms, and other brokers take 250 ms of silence for a death.
+    collector="-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=50"
     if [ "${0##*/}" = gq ]; then collector=-XX:+UseSerialGC; fi # gq dev: quick to start
     # shellcheck disable=SC2086 # the collector's options are split at blanks
     set -- "-Xms${heap%%..*}" "-Xmx${heap##*..}" $collector -XX:+ExitOnOutOfMemoryError \

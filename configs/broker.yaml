@@ -234,7 +234,7 @@ storage:
   # Interval between retention and compaction checks.
   cleanup_interval: 1m
   # Maximum number of partition replicas on this broker. A request to create partitions beyond it is rejected. 0 derives
-  # it: one replica per 512 KB of heap.
+  # it: one replica per 128 KB of heap.
   replicas_max: 0
   # Quota for the record batches of all replicas on this broker. It is treated like the size of the disk, so
   # disk_reserve_bytes applies to it too. Followers still accept what their leader has committed, so use a similar value

@@ -2,8 +2,8 @@ package io.gq.broker.config;
 
 /** Derives how many partition replicas a broker can hold from its heap. */
 public final class ReplicaBudget {
-    /** Mostly the cached end of the Raft log of a partition that is being written. */
-    private static final long HEAP_BYTES_PER_REPLICA = 512 << 10;
+    /** A replica that is being written holds up to half of this. The other half is for the broker's shared caches and buffers. */
+    private static final long HEAP_BYTES_PER_REPLICA = 128 << 10;
 
     private ReplicaBudget() {}
 
