@@ -57,6 +57,7 @@ final class LogSegment {
     private long allocatedBytes;
     private int syncedRows;
     private volatile boolean indexNameUnsynced;
+    private volatile boolean recoveredBehind;
 
     // Syncing behind the writes.
     private final Object syncing = new Object();
@@ -395,6 +396,7 @@ final class LogSegment {
         to.rows.append(row.encode(), to.index.endPosition());
         to.rows.writeCompletePieces();
         to.index.note(row);
+        recoveredBehind = true;
         writtenBytes = row.endPosition();
     }
 
@@ -422,6 +424,10 @@ final class LogSegment {
 
     /** Its entries read from the disk, through file handles of their own. */
     SegmentCheck check(Flushable writer) throws IOException {
+        if (recoveredBehind) {
+            flush(); // the writer knows only of the segments that it has appended to
+            recoveredBehind = false;
+        }
         if (!files.exists(name.logFile(directory)) || !files.exists(name.indexFile(directory))) {
             writer.flush(); // a journaled segment may have no files yet
         }

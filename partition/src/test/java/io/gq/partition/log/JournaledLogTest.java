@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log whose host makes payloads durable in a journal. */
 final class JournaledLogTest {
@@ -52,6 +54,20 @@ final class JournaledLogTest {
 
         assertThat(harness.readAll(1000)).containsExactly(0L, 1L);
         assertThat(harness.faulty.operations()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldScrubEntriesWhoseRowsWereLostInACrash(boolean hadIndex) throws Exception {
+        LogHarness harness = hadIndex ? withSegment() : new LogHarness();
+        harness.checkpoint();
+        append(harness, 2);
+
+        losePower(harness);
+
+        try (LogScrub scrub = new LogScrub(harness.log, LogScrub.Visitor.NONE)) {
+            assertThat(scrub.step(1 << 20)).matches(step -> step.atEnd() && step.damage() == null);
+        }
     }
 
     @Test
