@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -357,21 +358,20 @@ final class Fetcher {
         lookups.start(partitions.values());
         List<List<PartitionFetch>> slices = RequestSlices.of(List.copyOf(partitions.values()));
         for (int slice = 0; slice < slices.size(); slice++) {
-            pump(slice, new FetchPlan(slices.get(slice), choice, failures, config, now()));
+            pump(slice, slices.get(slice));
         }
     }
 
     @GuardedBy("this")
-    private void pump(int slice, FetchPlan plan) {
+    private void pump(int slice, List<PartitionFetch> members) {
+        FetchPlan plan = new FetchPlan(members, choice, failures, config, now());
         plan.byNode().forEach((node, list) -> {
             Target target = new Target(node, slice);
             FetchCall present = underWay.get(target);
             if (present != null && present.waitMs > FetchPlan.WAIT_PENDING_MS) {
-                for (PartitionFetch freed : present.interrupt()) { // it may wait for long, and not for these
-                    if (partitions.get(freed.topicPartition) == freed) {
-                        list.add(freed);
-                    }
-                }
+                Set<PartitionFetch> freed =
+                        new HashSet<>(present.interrupt()); // it may wait for long, and not for these
+                members.stream().filter(freed::contains).forEach(list::add);
                 underWay.remove(target);
                 present = null;
             }
