@@ -258,6 +258,7 @@ final class OpenGroups {
         }
         starting.writeLock().lock();
         try {
+            server.getServerRpc().close(); // first, or the leaders would keep probing each group that has closed
             server.close();
         } catch (IOException e) {
             LOG.warn("raft server did not close kind={}", node.kind().label(), e);

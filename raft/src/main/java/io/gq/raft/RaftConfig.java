@@ -59,6 +59,8 @@ public record RaftConfig(
         int writeAheadFileBytes) {
 
     private static final Duration NEVER = Duration.ofDays(10_000);
+
+    static final int CLOSING_THREADS = 32;
     private static final int ENTRY_MARGIN_BYTES = 64 << 10;
     private static final int STANDARD_ENTRY_BYTES = BatchLimit.STANDARD.entryBytesMax();
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
@@ -187,6 +189,9 @@ public record RaftConfig(
 
         // After a longer pause (a stopped process, a frozen container) Ratis closes the server for good: it never is.
         RaftServerConfigKeys.setCloseThreshold(p, time(NEVER));
+        // Closing the server would otherwise start a thread for each group.
+        RaftServerConfigKeys.ThreadPool.setProxyCached(p, false);
+        RaftServerConfigKeys.ThreadPool.setProxySize(p, CLOSING_THREADS);
         RaftServerConfigKeys.setStagingTimeout(p, time(stagingTimeout));
         RaftServerConfigKeys.setStagingCatchupGap(p, stagingGapEntries);
         // Neither fetches nor read barriers pass through Ratis' read requests; see ReadRounds.

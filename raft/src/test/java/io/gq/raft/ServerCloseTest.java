@@ -6,7 +6,9 @@ import io.gq.core.GroupId;
 import io.gq.raft.internals.RatisInternals;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +38,21 @@ final class ServerCloseTest {
             cluster.write(group, "b");
             cluster.write(cluster.create(), "c");
             assertThat(cluster.host(1).raft.closedByItself()).isFalse();
+        }
+    }
+
+    @Test
+    void shouldCloseManyGroupsOnFewThreads() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 1)) {
+            for (int i = 0; i < 4 * RaftConfig.CLOSING_THREADS; i++) {
+                cluster.create();
+            }
+            Object pool =
+                    ((Supplier<?>) RatisInternals.value(cluster.host(1).raft.server(), "executor")).get();
+
+            cluster.host(1).stop();
+
+            assertThat(((ThreadPoolExecutor) pool).getLargestPoolSize()).isBetween(1, RaftConfig.CLOSING_THREADS);
         }
     }
 

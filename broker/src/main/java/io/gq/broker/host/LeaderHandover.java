@@ -39,6 +39,9 @@ public final class LeaderHandover {
 
     private static final int GROUPS_A_LANE = 20;
 
+    /** More would make each other exceed their attempt. */
+    private static final int LANES_MAX = 64;
+
     private final NodeId self;
     private final Predicate<NodeId> takesOver;
     private final Scheduler scheduler;
@@ -70,7 +73,7 @@ public final class LeaderHandover {
             if (waiting.isEmpty()) {
                 break;
             }
-            int count = 1 + waiting.size() / GROUPS_A_LANE;
+            int count = Math.min(LANES_MAX, 1 + waiting.size() / GROUPS_A_LANE);
             List<CompletableFuture<Void>> lanes = new ArrayList<>();
             for (int lane = 0; lane < count; lane++) {
                 lanes.add(moveOn(waiting, deadline));

@@ -262,7 +262,12 @@ public final class PeerLink {
             if (takesSuspensions) {
                 writeNotice(Frame.RESUME, Suspension.encodeGroup(group));
             }
+            opened(group); // a later leadership may be waiting for a notice that the peer no longer sends
         });
+    }
+
+    private void opened(UUID group) {
+        openingWatchers.getOrDefault(group, () -> {}).run();
     }
 
     private void ping() {
@@ -559,9 +564,7 @@ public final class PeerLink {
                 return;
             }
             if (kind == Frame.OPENED) {
-                openingWatchers
-                        .getOrDefault(Suspension.decodeGroup(body), () -> {})
-                        .run();
+                opened(Suspension.decodeGroup(body));
                 return;
             }
             Due answered = due.remove(call);
