@@ -102,7 +102,8 @@ public final class ConfigurationFile {
         installed(checkpoint);
         Optional<LogEntryProto> written = parse(file);
         if (written.isPresent()) {
-            if (written.get().getIndex() > checkpoint.index() && parse(whole).isPresent()) {
+            if (written.get().getIndex() > checkpoint.index()
+                    && parse(whole).filter(kept -> !kept.equals(written.get())).isPresent()) {
                 // It may be that of a snapshot that was not installed, which an append would remove; else the log holds
                 // it.
                 link(whole, file);

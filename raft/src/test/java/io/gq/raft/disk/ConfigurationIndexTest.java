@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
+import io.gq.core.replication.LogTail;
 import io.gq.raft.log.RecoveredLog;
+import io.gq.testing.FaultyFiles;
 import io.gq.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +58,18 @@ final class ConfigurationIndexTest {
                 directory.resolve(ConfigurationFile.NAME), configuration(index).toByteArray());
         RecoveredLog.read(directory, 1 << 10, SyncedEnds.UNKNOWN_END, -1, true, new NioStorageFiles())
                 .continueFrom(LogPosition.NONE);
+    }
+
+    @Test
+    void shouldChangeNothingIfTheKeptConfigurationIsTheStoredOne() throws Exception {
+        FaultyFiles disk = new FaultyFiles(1);
+        ConfigurationFile file = new ConfigurationFile(disk, Path.of("/"));
+        file.written(configuration(1));
+        long before = disk.operations();
+
+        file.mend(new LogTail(0, 3, List.of()), LogPosition.NONE);
+
+        assertThat(disk.operations()).isEqualTo(before);
     }
 
     @Test
