@@ -9,7 +9,7 @@ usage: tests/scale/check.sh [--partitions N] [--short]
 
 Starts three brokers with 2 GB of heap and 20,000 open files each, and runs the failover drill on one topic with three replicas. Then
 restarts the brokers one at a time under load, kills all three, starts them again, and checks that every acknowledged record is there
-once. It prints how long each step took. The brokers need about 7 GB of memory, and 5 GB in TMPDIR.
+once. It prints how long each step took. The brokers need about 7 GB of memory. Their data goes to TMPDIR.
 
   --partitions N    The number of partitions (default: 10000).
   --short           Use 300 partitions.

@@ -39,7 +39,7 @@ public final class LeaderHandover {
 
     private static final int GROUPS_A_LANE = 20;
 
-    /** More would make each other exceed their attempt. */
+    /** Concurrent transfers slow each other down, and each must finish within {@link #ATTEMPT}. */
     private static final int LANES_MAX = 64;
 
     private final NodeId self;
