@@ -16,7 +16,7 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId></dependency>
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId></dependency>
-    <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId><scope>compile</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -54,7 +54,7 @@ class ModuleArrowsTest {
                             "kafka")),
             Map.entry("client", List.of("core", "proto")),
             Map.entry("cli", List.of("core", "client", "objects")),
-            Map.entry("bench", List.of("core", "client", "cli")));
+            Map.entry("bench", List.of("core", "client", "cli", "testing")));
 
     /** The packages of the broker, from the ground up. The composition of the node, which stands on all of them, has none. */
     private static final List<List<String>> BROKER_FLOORS = List.of(

@@ -1,5 +1,6 @@
 package io.gq.chaos;
 
+import io.gq.testing.CpuLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -9,6 +9,8 @@ import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SecureCluster;
 import io.gq.it.load.Pace;
+import io.gq.testing.CpuLimit;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -111,7 +113,7 @@ final class Testbed implements AutoCloseable {
         private void attempt(Need need, String without, Runnable make) {
             try {
                 make.run();
-            } catch (HostCommandException e) {
+            } catch (HostCommandException | UncheckedIOException e) {
                 missing.put(need, without + ": " + e.getMessage());
             }
         }

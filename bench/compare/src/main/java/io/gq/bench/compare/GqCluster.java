@@ -125,7 +125,11 @@ final class GqCluster implements Cluster, QueueServers {
     }
 
     URI metrics(int node) {
-        return URI.create("http://127.0.0.1:" + (HTTP_BASE + node + portOffset) + "/metrics");
+        return http(node, "/metrics");
+    }
+
+    URI http(int node, String path) {
+        return URI.create("http://127.0.0.1:" + (HTTP_BASE + node + portOffset) + path);
     }
 
     String kafkaBootstrap() {

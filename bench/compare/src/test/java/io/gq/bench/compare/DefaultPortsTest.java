@@ -21,6 +21,7 @@ class DefaultPortsTest {
                 CompareDrill.class,
                 CompareFollowerReads.class,
                 CompareKafkaTools.class,
+                CompareOverload.class,
                 CompareQueues.class,
                 CompareScale.class
             })

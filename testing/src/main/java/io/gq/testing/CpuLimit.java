@@ -1,12 +1,13 @@
-package io.gq.chaos;
+package io.gq.testing;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /** A control group that gives one process a share of a core, as a container's CPU limit does. */
-final class CpuLimit implements AutoCloseable {
+public final class CpuLimit implements AutoCloseable {
 
     private static final Path VERSION_2 = Path.of("/sys/fs/cgroup");
     private static final Path VERSION_1 = VERSION_2.resolve("cpu");
@@ -17,9 +18,9 @@ final class CpuLimit implements AutoCloseable {
     private final Path group;
     private Path home = root;
 
-    /** @throws HostCommandException if this machine does not allow it */
-    CpuLimit(int node, double cores) {
-        group = root.resolve("gq-chaos-" + ProcessHandle.current().pid() + "-" + node);
+    /** @throws UncheckedIOException if this machine does not allow it */
+    public CpuLimit(int node, double cores) {
+        group = root.resolve("gq-limit-" + ProcessHandle.current().pid() + "-" + node);
         long quotaUs = Math.round(cores * PERIOD_US);
         try {
             Files.createDirectories(group);
@@ -31,11 +32,11 @@ final class CpuLimit implements AutoCloseable {
             }
         } catch (IOException e) {
             group.toFile().delete();
-            throw new HostCommandException("cannot create " + group + ": " + e);
+            throw new UncheckedIOException("cannot create " + group + ": " + e, e);
         }
     }
 
-    void add(long pid) {
+    public void add(long pid) {
         try {
             for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/cgroup"))) {
                 String[] fields = line.split(":", 3);
@@ -46,7 +47,7 @@ final class CpuLimit implements AutoCloseable {
             }
             Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
         } catch (IOException e) {
-            throw new HostCommandException("cannot move process " + pid + " to " + group + ": " + e);
+            throw new UncheckedIOException("cannot move process " + pid + " to " + group + ": " + e, e);
         }
     }
 
@@ -59,7 +60,7 @@ final class CpuLimit implements AutoCloseable {
             }
             Files.delete(group);
         } catch (IOException e) {
-            throw new HostCommandException("cannot remove " + group + ": " + e);
+            throw new UncheckedIOException("cannot remove " + group + ": " + e, e);
         }
     }
 }
