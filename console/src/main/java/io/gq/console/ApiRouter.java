@@ -1,7 +1,9 @@
 package io.gq.console;
 
 import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.gq.console.cluster.WriteAdmission;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Problem;
 import io.gq.console.http.Routes;
@@ -48,6 +50,7 @@ final class ApiRouter {
     private final Supplier<Routes> routes;
     private final HttpEnvironment env;
     private final HttpAuthenticator authenticator;
+    private final WriteAdmission writes;
     private final ByteBudget bodies = new ByteBudget(BODIES_BYTES_MAX);
     private final Set<Exchange> open = ConcurrentHashMap.newKeySet();
     private final Map<HttpConnection, ClientConnection> clients = new HashMap<>(); // confined to the event loop
@@ -60,6 +63,7 @@ final class ApiRouter {
         this.routes = routes;
         this.env = env;
         this.authenticator = new HttpAuthenticator(env);
+        this.writes = new WriteAdmission(env.workers(), env.nanoTime());
         vertx.setPeriodic(EXPIRY_INTERVAL_MS, timer -> authenticator.endExpiredSessions());
     }
 
@@ -197,7 +201,9 @@ final class ApiRouter {
         String path = request.path();
         open.add(exchange);
         var unused = body.read(vertx, request)
-                .thenComposeAsync(exchange::run, env.workers())
+                .thenCompose(content -> RequestQuota.writes(route)
+                        ? writes.run(exchange.closed()::isDone, () -> exchange.run(content))
+                        : completedFuture(content).thenComposeAsync(exchange::run, env.workers()))
                 .whenCompleteAsync(
                         (result, failure) -> {
                             body.release();

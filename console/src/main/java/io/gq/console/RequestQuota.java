@@ -36,6 +36,11 @@ record RequestQuota(Quotas quotas, Routes.Route route, Principal principal) {
 
     private static final String BULK_SETTLEMENTS = "/queues/{queue}/settlements";
 
+    /** Whether the route appends records. */
+    static boolean writes(Routes.Route route) {
+        return WRITES.contains(route.method() + " " + route.path());
+    }
+
     /** @throws ThrottledException if the caller is over a quota that the request counts towards */
     void admit(int bodyBytes) {
         if (route.kind().isPublic() || route.kind() == Routes.Kind.LOGOUT) {

@@ -25,7 +25,7 @@ final class RecordWriter {
 
     RecordWriter(Cluster cluster) {
         this.cluster = cluster;
-        append = cluster.defineWrite("records.append", Append.class, new TypeReference<>() {}, this::localAppend);
+        append = cluster.defineAppend("records.append", Append.class, new TypeReference<>() {}, this::localAppend);
     }
 
     CompletableFuture<Written> write(Principal principal, String name, RecordDraft record) {

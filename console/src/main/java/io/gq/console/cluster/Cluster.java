@@ -53,6 +53,8 @@ public final class Cluster {
     private final Backend backend;
     private final boolean dryRun;
     private final Map<String, Call<?, ?>> calls = new ConcurrentHashMap<>();
+    private final Set<String> appends = ConcurrentHashMap.newKeySet();
+    private final WriteAdmission forwardedAppends;
 
     public Cluster(Backend backend) {
         this(backend, false);
@@ -61,6 +63,7 @@ public final class Cluster {
     private Cluster(Backend backend, boolean dryRun) {
         this.backend = backend;
         this.dryRun = dryRun;
+        this.forwardedAppends = new WriteAdmission(backend.workers(), backend.nanoTime());
     }
 
     /** Returns an instance that forwards only calls that read, because an older broker would serve them with its real services. */
@@ -97,6 +100,16 @@ public final class Cluster {
         return define(new Call<>(name, false, argument, result, function));
     }
 
+    /** Defines a write that an overloaded broker may delay or reject when it is forwarded. */
+    public <Q, R> Call<Q, R> defineAppend(
+            String name,
+            Class<Q> argument,
+            TypeReference<R> result,
+            BiFunction<Principal, Q, CompletableFuture<R>> function) {
+        appends.add(name);
+        return defineWrite(name, argument, result, function);
+    }
+
     private <Q, R> Call<Q, R> define(Call<Q, R> call) {
         if (calls.putIfAbsent(call.name(), call) != null) {
             throw new IllegalStateException("Duplicate call " + call.name());
@@ -117,7 +130,9 @@ public final class Cluster {
                     ErrorCode.UNSUPPORTED_VERSION, "Broker " + self() + " does not support " + name + "; upgrade it.");
         }
         long version = local().cluster().metadataVersion();
-        CompletableFuture<?> result = Async.attempt(() -> run(call, principal, argument));
+        CompletableFuture<?> result = appends.contains(name)
+                ? forwardedAppends.run(abandoned::isDone, () -> run(call, principal, argument))
+                : Async.attempt(() -> run(call, principal, argument));
         Async.onDone(abandoned, (none, failure) -> result.cancel(false));
         return result.thenApplyAsync(Json::write, backend.workers())
                 .exceptionallyCompose(failure -> confirmIfAbsent(failure, version));
