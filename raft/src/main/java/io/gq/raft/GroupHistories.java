@@ -141,6 +141,7 @@ final class GroupHistories {
 
     private Optional<Long> storedTerm(GroupId group) {
         try {
+            groups.wal().replayIfWaiting(group);
             return Optional.of(
                     RaftLogFiles.readVote(files.disk(), files.directory(group).resolve("current"))
                             .getTerm());

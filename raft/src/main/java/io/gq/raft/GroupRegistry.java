@@ -131,6 +131,12 @@ final class GroupRegistry {
         inMemory.put(group, entry);
     }
 
+    /** @param entry a result of {@link #unstored} */
+    void putInMemory(GroupId group, ByteBuffer entry) throws IOException {
+        putInMemory(
+                group, decode(StandardCharsets.UTF_8.decode(entry.duplicate()).toString(), file(group)));
+    }
+
     /** Returns the encoded entry if it is only in memory. */
     Optional<ByteBuffer> unstored(GroupId group) {
         return Optional.ofNullable(inMemory.get(group)).map(entry -> ByteBuffer.wrap(encode(entry)));
@@ -254,7 +260,10 @@ final class GroupRegistry {
 
     /** @throws IOException where the file does not fit its checksum */
     static Entry decode(StorageFiles files, Path file) throws IOException {
-        String text = new String(files.readAll(file), StandardCharsets.UTF_8);
+        return decode(new String(files.readAll(file), StandardCharsets.UTF_8), file);
+    }
+
+    private static Entry decode(String text, Path file) throws IOException {
         int end = text.indexOf('\n');
         String body = text.substring(end + 1);
         if (end < 0 || !text.substring(0, end).equals(MAGIC + checksum(body))) {

@@ -6,12 +6,14 @@ import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.disk.VoteFile;
 import io.gq.raft.wal.GroupCreations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -86,6 +88,35 @@ final class NewGroups implements GroupCreations {
         return registry.isStored(group)
                 && (!distrusted
                         || disk.exists(files.directory(group).resolve("current").resolve(VoteFile.NAME)));
+    }
+
+    @Override
+    public boolean deferReplay(GroupId group, Optional<ByteBuffer> registration) throws IOException {
+        if (!disk.exists(files.directory(group))) {
+            return false;
+        }
+        if (registry.isStored(group) || registration.isEmpty()) {
+            return isCreated(group);
+        }
+        // Such a file shows that the group was about to be registered, and only a replay can finish that.
+        Path current = files.directory(group).resolve("current");
+        if (disk.list(current).stream().anyMatch(NewGroups::isVoteOrLog)) {
+            return false;
+        }
+        files.createDirectories(group);
+        registry.putInMemory(group, registration.get());
+        return true;
+    }
+
+    private static boolean isVoteOrLog(Path name) {
+        return name.toString().equals(VoteFile.NAME)
+                || RaftLogFiles.segment(name).isPresent();
+    }
+
+    boolean isCreated(GroupId group) {
+        return registry.find(group)
+                .filter(entry -> entry.state() == GroupRegistry.State.CREATED)
+                .isPresent();
     }
 
     @Override

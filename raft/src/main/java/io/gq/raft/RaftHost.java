@@ -16,10 +16,12 @@ import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.transport.PeerTransport;
+import io.gq.raft.wal.LoggedGroup;
 import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -97,7 +99,7 @@ public final class RaftHost implements GroupHost {
         if (wal.isCorrupt()) {
             distrusted.markAll(lostLog);
         }
-        wal.reclaim();
+        wal.start();
         this.groups = new OpenGroups(node, config, environment, io, files, wal, leaderContacts);
         this.histories = new GroupHistories(node, environment, files, groups, distrusted);
     }
@@ -247,7 +249,7 @@ public final class RaftHost implements GroupHost {
         RatisGroup founded = start(group, factory, () -> {
             if (node.kind() == RaftHostKind.PARTITIONS && !attemptedBefore) {
                 newGroups.create(group, founders);
-                return RecoveredLog.empty(files.disk(), current(group), config.storedEntryBytesMax(), vote);
+                return emptyLog(group, vote);
             }
             files.create(group, founders, vote, LogPosition.NONE);
             return readLog(group);
@@ -280,6 +282,10 @@ public final class RaftHost implements GroupHost {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST, "founders: " + founders + " (expected: " + node.self() + " among them)");
         }
+        Optional<RatisGroup> resumed = dismissed ? Optional.empty() : resume(group, factory);
+        if (resumed.isPresent()) {
+            return resumed.get();
+        }
         Preparation preparation = () -> {
             if (dismissed && presence(group) == Presence.DISTRUSTED) {
                 wal.discard(group);
@@ -295,6 +301,27 @@ public final class RaftHost implements GroupHost {
             return readLog(group);
         };
         return start(group, factory, dismissed ? () -> histories.rebuild(group, dismissal, preparation) : preparation);
+    }
+
+    /** Opens a group with the records that an earlier process has logged. Returns empty if there are none, or they have to be replayed. */
+    private Optional<RatisGroup> resume(GroupId group, StateMachineFactory factory) {
+        try (LoggedGroup logged = wal.claim(group).orElse(null)) {
+            if (logged == null || !newGroups.isCreated(group)) {
+                return Optional.empty();
+            }
+            ByteBuffer registration = files.registry().unstored(group).orElse(null);
+            RecoveredLog log =
+                    registration == null ? readLog(group) : emptyLog(group, RaftStorageMetadata.getDefault());
+            log.resume(logged, registration);
+            return Optional.of(add(recover(group, log, factory)));
+        } catch (DamagedReplicaException | IOException | UncheckedIOException e) {
+            LOG.debug("replaying the write-ahead log before opening group={}", group, e);
+            return Optional.empty();
+        }
+    }
+
+    private RecoveredLog emptyLog(GroupId group, RaftStorageMetadata vote) {
+        return RecoveredLog.empty(files.disk(), current(group), config.storedEntryBytesMax(), vote);
     }
 
     private Path current(GroupId group) {
@@ -318,18 +345,7 @@ public final class RaftHost implements GroupHost {
 
     private RatisGroup start(GroupId group, StateMachineFactory factory, Preparation preparation) {
         try {
-            HostedGroup hosted = recover(group, preparation.run(), factory);
-            RatisGroup opened = new RatisGroup(hosted, server(), node.kind(), groups.io(), environment.scheduler());
-            groups.put(opened);
-            try {
-                groups.add(hosted);
-            } catch (IOException | RuntimeException e) {
-                hosted.end("it could not be started");
-                groups.remove(hosted);
-                throw e;
-            }
-            LOG.info("group opened group={} applied={}", group, hosted.machine().applied());
-            return opened;
+            return add(recover(group, preparation.run(), factory));
         } catch (DamagedReplicaException e) {
             distrusted.tryAdd(group, Distrust.damaged(String.valueOf(e.getMessage())));
             GroupFailure failure = new GroupFailure(GroupFailure.Kind.DAMAGED, String.valueOf(e.getMessage()), e);
@@ -341,18 +357,35 @@ public final class RaftHost implements GroupHost {
         }
     }
 
+    private RatisGroup add(HostedGroup hosted) throws IOException {
+        RatisGroup opened = new RatisGroup(hosted, server(), node.kind(), groups.io(), environment.scheduler());
+        groups.put(opened);
+        try {
+            groups.add(hosted);
+        } catch (IOException | RuntimeException e) {
+            hosted.end("it could not be started");
+            groups.remove(hosted);
+            throw e;
+        }
+        LOG.info(
+                "group opened group={} applied={}",
+                hosted.id(),
+                hosted.machine().applied());
+        return opened;
+    }
+
     private HostedGroup recover(GroupId group, RecoveredLog log, StateMachineFactory factory)
             throws IOException, DamagedReplicaException {
         histories.checkOpening(group, log.vote().getTerm());
         LogTail tail = log.tail();
         StateMachine machine = factory.create(group);
         try {
-            LogPosition position = machine.open(tail);
+            LogPosition position = machine.open(tail, log.loggedPayloads());
             if (tail.startIndex() > position.index() + 1) {
                 throw new DamagedReplicaException(
                         "the checkpoint " + position + " precedes the start of the log at index " + tail.startIndex());
             }
-            ends.openLog(group, tail.endIndex(), position.index());
+            ends.openLog(group, log.storedEndIndex(), position.index());
             log.continueFrom(position);
             GroupOwner owner = new GroupOwner(groups, distrusted, environment);
             HostedGroup hosted =
@@ -393,7 +426,8 @@ public final class RaftHost implements GroupHost {
 
     @Override
     public void delete(GroupId group, StateMachineFactory factory) {
-        try {
+        // A replay in the background would create the files again.
+        try (LoggedGroup unused = wal.claim(group).orElse(null)) {
             files.beginDelete(group);
             close(group);
             if (groups.get(group).isPresent()) { // it failed, and another thread may still be writing its state
@@ -462,6 +496,7 @@ public final class RaftHost implements GroupHost {
     @Override
     public void close() {
         closing = true;
+        wal.beginStop();
         groups.close();
         wal.close();
         closeEnds();

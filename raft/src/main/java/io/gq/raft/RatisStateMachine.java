@@ -16,6 +16,7 @@ import io.gq.raft.log.PlainTermIndex;
 import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.wal.GroupLogFiles;
 import io.gq.raft.wal.LogWriter;
+import io.gq.raft.wal.LoggedTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -176,7 +177,11 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
                 initialized, this, owner.origin(), owner.io(), owner.elections(), environment.scheduler());
         GroupLogFiles files = owner.openLogFiles(recovered.vote(), data::syncJournaled);
         logFiles = files;
-        firstVote = owner.create(files).thenApply(durable -> recovered.vote().getTerm() == 1);
+        Optional<LoggedTail> logged = recovered.takeLogged();
+        logged.ifPresent(files::resume);
+        CompletableFuture<Void> created =
+                logged.isPresent() ? CompletableFuture.completedFuture(null) : owner.create(files);
+        firstVote = created.thenApply(durable -> recovered.vote().getTerm() == 1);
         logWriter = PooledLog.install(
                 initialized,
                 new PooledLog.Setup(

@@ -177,6 +177,8 @@ final class FoundingTest {
 
         assertThat(replica.leadership().term()).isEqualTo(term);
         assertThat(replica.votedFor()).contains(second.self.node());
+        assertThat(replica.members().voters()).containsExactlyInAnyOrderElementsOf(cluster.peers());
+        assertThat(Directories.holdsFiles(DISK, second.groupDirectory(group))).isFalse();
     }
 
     @Test

@@ -6,22 +6,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.core.Feature;
+import io.gq.core.GroupId;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.PayloadExtent;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.internals.RatisInternals;
 import io.gq.testing.SyncCount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real group, whose disk is put into the state that a power loss leaves: the write-ahead log, but nothing unsynced. */
 final class WalRecoveryTest {
@@ -81,17 +88,73 @@ final class WalRecoveryTest {
     }
 
     @Test
-    void shouldNotSyncAReplayedLogAgainToOpenIt() throws Exception {
+    void shouldReopenWithoutSyncingAFileOfTheGroup() throws Exception {
         appendVoteAndLosePower();
-        SyncCount files = new SyncCount(DISK, path -> path.toString().contains("log_inprogress"));
+        SyncCount files = new SyncCount(DISK, path -> path.startsWith(raft.resolve("groups")));
         replica.host.files = files;
         replica.host.start();
-        assertThat(files.forces()).isOne();
 
         RatisGroup group = replica.host.open(replica.group, List.of());
 
         assertThat(group.lastEntry()).isEqualTo(new LogPosition(1, 2));
+        assertThat(files.forces()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldMoveTheLoggedRecordsToTheFilesAtTheNextStop(boolean opened) throws Exception {
+        appendVoteAndLosePower();
+        replica.host.start();
+        if (opened) {
+            replica.host.open(replica.group, List.of());
+        }
+
+        replica.host.stop();
+
+        Path current = replica.host.groupDirectory(replica.group).resolve("current");
+        assertThat(raft.resolve("wal")).isEmptyDirectory();
+        assertThat(RaftLogFiles.readVote(DISK, current).getTerm()).isEqualTo(5);
+        assertThat(new StoredGroups(DISK, raft, Feature.LEVEL_KNOWN, RaftConfig.partitions())
+                        .log(replica.group)
+                        .endIndex())
+                .isEqualTo(3);
+    }
+
+    /** The process may have died before it synced them, and the replica acknowledges whatever it opens with. */
+    @Test
+    void shouldSyncTheRecordsBeyondTheRecordedLengthInTheGroupsFiles() throws Exception {
+        appendVoteAndLosePower();
+        try (SyncedEnds ends = SyncedEnds.read(DISK, raft, Feature.LEVEL_KNOWN, () -> Feature.LEVEL_KNOWN)) {
+            for (Map.Entry<UUID, Long> file : ends.walFiles().entrySet()) {
+                ends.setWalFile(file.getKey(), file.getValue() - 1);
+            }
+        }
+        SyncCount files = new SyncCount(DISK, path -> path.toString().contains("log_inprogress"));
+        replica.host.files = files;
+
+        replica.host.start();
+
         assertThat(files.forces()).isOne();
+        assertThat(replica.host.open(replica.group, List.of()).lastEntry()).isEqualTo(new LogPosition(1, 2));
+        assertThat(files.forces()).isOne();
+    }
+
+    @Test
+    void shouldNotReplayAGroupThatWasDeletedBeforeItOpened() throws Exception {
+        GroupId founded = TestCluster.newGroup();
+        replica.cluster.get(replica.host
+                .raft
+                .found(founded, replica.founders(), replica.host)
+                .firstVote());
+        appendVoteAndLosePower();
+        replica.host.start();
+        assertThat(replica.host.raft.known()).contains(founded);
+
+        replica.host.raft.delete(founded, replica.host);
+        replica.host.stop();
+        replica.host.start();
+
+        assertThat(replica.host.raft.presence(founded)).isEqualTo(Presence.NONE);
     }
 
     @Test

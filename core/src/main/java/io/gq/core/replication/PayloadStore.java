@@ -51,7 +51,7 @@ public interface PayloadStore {
     /**
      * An alternative to {@link #flush} that does not wait for the disk. It completes all waiting writes without making them durable, and
      * returns them. Before they count as durable, the caller must journal them or call {@link #syncJournaled}. After a crash it must repeat
-     * the journaled writes before the machine is opened. Not under the log's lock.
+     * the journaled writes, or pass them to {@link StateMachine#open(LogTail, List)}. Not under the log's lock.
      *
      * @return null if nothing was done, because the writes exceed {@code bytesMax} together or need the disk
      */

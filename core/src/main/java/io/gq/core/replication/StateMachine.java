@@ -1,6 +1,7 @@
 package io.gq.core.replication;
 
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,17 @@ public interface StateMachine extends AutoCloseable {
      *     then neither vote nor serve before it was rebuilt
      */
     LogPosition open(LogTail tail) throws IOException, DamagedReplicaException;
+
+    /**
+     * As {@link #open(LogTail)}, after repeating writes that {@link PayloadStore#journal} returned before a crash. They are durable after
+     * {@link PayloadStore#syncJournaled}. A machine that journals must override it.
+     */
+    default LogPosition open(LogTail tail, List<FileWrite> journaled) throws IOException, DamagedReplicaException {
+        if (!journaled.isEmpty()) {
+            throw new UnsupportedOperationException("this machine journals no payloads");
+        }
+        return open(tail);
+    }
 
     /** Applies a committed entry. An entry at or below {@link #applied} is skipped without effect (replay). */
     Outcome apply(Entry entry);

@@ -3,11 +3,14 @@ package io.gq.partition.log;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.io.UnreadableFileException;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.FileWrite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -36,6 +39,7 @@ final class LogRecovery {
     private final List<LogSegment> live = new ArrayList<>();
     private final List<Uncommitted> uncommitted = new ArrayList<>();
     private final Leftovers leftovers = new Leftovers();
+    private final Map<SegmentName, List<FileWrite>> journal = new HashMap<>();
     private long endOffset;
 
     LogRecovery(Path directory, StorageFiles files, LogConfig config, LogCheckpoint checkpoint) {
@@ -48,6 +52,7 @@ final class LogRecovery {
     /**
      * What was found.
      *
+     * @param journaled the segments whose payload is durable only in the journal
      * @param rotten payload that the checkpoint covers and that fails its checksum: the log goes on with what is whole
      */
     record Recovered(
@@ -56,12 +61,19 @@ final class LogRecovery {
             List<Uncommitted> uncommitted,
             Leftovers leftovers,
             List<LogSegment> staged,
+            List<LogSegment> journaled,
             int nextGeneration,
             long endOffset,
             long purgedIndex,
             Optional<String> rotten) {}
 
-    Recovered recover(List<StoredEntry> tail, long purgedIndex) throws IOException, DamagedReplicaException {
+    Recovered recover(List<StoredEntry> tail, long purgedIndex, List<FileWrite> journaled)
+            throws IOException, DamagedReplicaException {
+        for (FileWrite write : journaled) {
+            SegmentName name = SegmentName.ofFile(Path.of(write.file()))
+                    .orElseThrow(() -> new DamagedReplicaException("the journal names no segment: " + write.file()));
+            journal.computeIfAbsent(name, absent -> new ArrayList<>()).add(write);
+        }
         try {
             return run(tail, purgedIndex);
         } catch (IOException | DamagedReplicaException | RuntimeException e) {
@@ -113,8 +125,20 @@ final class LogRecovery {
         long lastIndex =
                 tail.isEmpty() ? checkpoint.index() : tail.get(tail.size() - 1).index();
         setAside(lastIndex);
+        List<LogSegment> journaled = live.stream()
+                .filter(segment -> journal.containsKey(segment.name()))
+                .toList();
         return new Recovered(
-                checkpoint, live, uncommitted, leftovers, staged, generation + 1, endOffset, purgedIndex, rotten);
+                checkpoint,
+                live,
+                uncommitted,
+                leftovers,
+                staged,
+                journaled,
+                generation + 1,
+                endOffset,
+                purgedIndex,
+                rotten);
     }
 
     /** Finds what the checkpoint covers; returns the largest generation in the directory. */
@@ -151,11 +175,23 @@ final class LogRecovery {
                 generation = Math.max(generation, name.generation());
             }
         }
+        for (SegmentName name : journal.keySet()) {
+            // Even if it was deleted: the journal keeps its writes, so no later segment may get its name.
+            generation = Math.max(generation, name.generation());
+            if (isCreatedByJournal(name)) {
+                unused.putIfAbsent(name, new LogSegment(name, directory, files));
+            }
+        }
         for (LogSegment segment : unused.values()) {
             opened.add(segment);
-            segment.openExisting();
+            segment.openExisting(isCreatedByJournal(segment.name()));
+            segment.repeat(journal.getOrDefault(segment.name(), List.of()));
         }
         return generation;
+    }
+
+    private boolean isCreatedByJournal(SegmentName name) {
+        return journal.getOrDefault(name, List.of()).stream().anyMatch(FileWrite::createsFile);
     }
 
     /** Loads the part of a segment that a checkpoint covers; null where it is not there whole but may be missing. */

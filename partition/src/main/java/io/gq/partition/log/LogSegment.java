@@ -7,6 +7,7 @@ import java.io.Flushable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -355,15 +356,30 @@ final class LogSegment {
 
     // ---- recovery
 
-    /** Opens the files of a segment found on disk; false where the index has no valid header. */
-    boolean openExisting() throws IOException {
+    /**
+     * Opens the files of a segment found on disk or in the journal.
+     *
+     * @param unnamed whether the file of batches may be missing, or its name not durable. {@link #repeat} must then write to it
+     */
+    void openExisting(boolean unnamed) throws IOException {
+        Path log = name.logFile(directory);
         Path index = name.indexFile(directory); // a journal restores only the batches
-        Stored found = files.exists(index)
-                ? openFiles()
-                : buffered(files.open(name.logFile(directory)), new LateFile(files, directory, index));
-        allocatedBytes = found.log.size();
-        stored = found;
-        return found.index.hasHeader();
+        StorageFile batches = unnamed ? new LateFile(files, directory, log) : files.open(log);
+        try {
+            stored = buffered(batches, files.exists(index) ? files.open(index) : new LateFile(files, directory, index));
+        } catch (IOException e) {
+            batches.close();
+            throw e;
+        }
+    }
+
+    /** Writes what the journal holds of it again, without a sync. */
+    void repeat(List<FileWrite> writes) throws IOException {
+        StorageFile log = stored().log;
+        for (FileWrite write : writes) {
+            log.write(write.bytes().duplicate(), write.position());
+        }
+        allocatedBytes = log.size();
     }
 
     /** The claimed row lies within a checkpoint, and so does its payload. */

@@ -75,6 +75,7 @@ public final class SegmentedLog implements Closeable {
         this.compaction = new LogCompaction(this, state, queue);
         this.staging = new LogStaging(this, state, queue);
         staging.resume(recovered);
+        recovered.journaled().forEach(journaled::add);
     }
 
     /**
@@ -95,8 +96,23 @@ public final class SegmentedLog implements Closeable {
             List<StoredEntry> tail,
             long purgedIndex)
             throws IOException, DamagedReplicaException {
+        return open(directory, files, flusher, listener, config, checkpoint, tail, purgedIndex, List.of());
+    }
+
+    /** @param journal results of {@link #journal} that the files may lack. They are durable after {@link #syncJournaled} */
+    public static SegmentedLog open(
+            Path directory,
+            StorageFiles files,
+            DiskFlusher flusher,
+            LogListener listener,
+            LogConfig config,
+            LogCheckpoint checkpoint,
+            List<StoredEntry> tail,
+            long purgedIndex,
+            List<FileWrite> journal)
+            throws IOException, DamagedReplicaException {
         LogRecovery.Recovered recovered =
-                new LogRecovery(directory, files, config, checkpoint).recover(tail, purgedIndex);
+                new LogRecovery(directory, files, config, checkpoint).recover(tail, purgedIndex, journal);
         SegmentedLog log = new SegmentedLog(directory, files, flusher, listener, config, recovered);
         recovered.rotten().ifPresent(log::damaged);
         return log;

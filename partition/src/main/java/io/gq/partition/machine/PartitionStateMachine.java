@@ -12,6 +12,7 @@ import io.gq.core.queue.Job;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.Entry;
+import io.gq.core.replication.FileWrite;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.Outcome;
@@ -119,15 +120,20 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public LogPosition open(LogTail tail) throws IOException, DamagedReplicaException {
+        return open(tail, List.of());
+    }
+
+    @Override
+    public LogPosition open(LogTail tail, List<FileWrite> journaled) throws IOException, DamagedReplicaException {
         try {
-            return recover(tail);
+            return recover(tail, journaled);
         } catch (IOException | DamagedReplicaException | RuntimeException e) {
             durable.close(); // returns what the tables took from the memory budget
             throw e;
         }
     }
 
-    private LogPosition recover(LogTail tail) throws IOException, DamagedReplicaException {
+    private LogPosition recover(LogTail tail, List<FileWrite> journaled) throws IOException, DamagedReplicaException {
         CheckpointStore.Loaded loaded = checkpoints.open();
         LogPosition position = loaded.meta().position();
         LoggedCommands.checkFollows(tail, position);
@@ -139,7 +145,8 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
                 config.log(),
                 loaded.log(),
                 LoggedCommands.stored(tail, position.index()),
-                tail.startIndex());
+                tail.startIndex(),
+                journaled);
         if (!tables.appendTimes().opened(opened.endOffset())) {
             tables.appendTimes().guess(LastWrites.of(opened));
         }

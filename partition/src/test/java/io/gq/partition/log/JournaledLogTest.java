@@ -215,6 +215,41 @@ final class JournaledLogTest {
     }
 
     @Test
+    void shouldRepeatTheJournalAndMakeItDurableWithTheNextSync() throws Exception {
+        for (long seed = 0; seed < 20; seed++) {
+            journal.clear();
+            LogHarness harness = new LogHarness(seed);
+            append(harness, 1);
+            append(harness, 2);
+            harness.faulty.crash();
+            harness.faulty.failForce(1);
+
+            harness.open(journal);
+
+            assertThat(harness.readAll(1000)).containsExactly(0L, 1L);
+            assertThatThrownBy(harness.log::syncJournaled, "the first sync").isInstanceOf(IOException.class);
+            harness.open(journal);
+            harness.log.syncJournaled();
+            harness.powerLoss();
+            assertThat(harness.readAll(1000)).as("seed %d", seed).containsExactly(0L, 1L);
+        }
+    }
+
+    @Test
+    void shouldNotReuseTheNameOfADeletedSegmentThatTheJournalStillWritesTo() throws Exception {
+        LogHarness harness = new LogHarness();
+        append(harness, 1);
+        String deleted = journal.remove(0).file();
+        harness.truncate(0);
+        harness.faulty.crash();
+
+        harness.open(List.of(new FileWrite(deleted, 10, ByteBuffer.allocate(10))));
+        append(harness, 2);
+
+        assertThat(journal).singleElement().extracting(FileWrite::file).isNotEqualTo(deleted);
+    }
+
+    @Test
     void shouldSyncJournaledPayloadsWhenItCloses() throws Exception {
         LogHarness harness = withSegment();
         append(harness, 2);
@@ -260,6 +295,9 @@ final class JournaledLogTest {
                     if (action == 9) {
                         harness.commit();
                         harness.checkpoint();
+                    } else if (seeds.oneIn(2)) {
+                        harness.faulty.crash();
+                        harness.open(journal);
                     } else {
                         losePower(harness);
                     }

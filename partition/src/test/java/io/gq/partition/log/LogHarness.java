@@ -6,6 +6,7 @@ import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.FileWrite;
 import io.gq.testing.FaultyFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,9 +63,13 @@ final class LogHarness implements LogListener {
     }
 
     void open() throws IOException, DamagedReplicaException {
+        open(List.of());
+    }
+
+    void open(List<FileWrite> journal) throws IOException, DamagedReplicaException {
         List<StoredEntry> tail =
                 raftLog.stream().filter(e -> e.index() > checkpoint.index()).toList();
-        log = SegmentedLog.open(directory, files, flusher, this, config, checkpoint, tail, 0);
+        log = SegmentedLog.open(directory, files, flusher, this, config, checkpoint, tail, 0, journal);
         if (!raftLog.isEmpty()) {
             commit();
         }

@@ -25,7 +25,16 @@ class LogStateTest {
 
     LogStateTest() throws Exception {
         var nothing = new LogRecovery.Recovered(
-                LogCheckpoint.NONE, List.of(), List.of(), new Leftovers(), List.of(), 1, 0, 0, Optional.empty());
+                LogCheckpoint.NONE,
+                List.of(),
+                List.of(),
+                new Leftovers(),
+                List.of(),
+                List.of(),
+                1,
+                0,
+                0,
+                Optional.empty());
         this.state = new LogState(DIRECTORY, files, nothing);
         this.log = new LogHarness().log;
     }

@@ -117,6 +117,25 @@ public final class RaftLogFiles {
         return bytes.flip();
     }
 
+    /** The inverse of {@link #encode}, for bytes whose integrity has been checked. */
+    public static List<LogEntryProto> decode(ByteBuffer entries) throws IOException {
+        List<LogEntryProto> decoded = new ArrayList<>();
+        CodedInputStream in = CodedInputStream.newInstance(entries.duplicate());
+        while (!in.isAtEnd()) {
+            decoded.add(LogEntryProto.parseFrom(in.readBytes()));
+            in.skipRawBytes(CHECKSUM_BYTES);
+        }
+        return decoded;
+    }
+
+    /** Returns the command of an entry that has one. */
+    public static Entry command(LogEntryProto entry) {
+        return new Entry(
+                entry.getTerm(),
+                entry.getIndex(),
+                entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+    }
+
     /** Returns the index after the last entry in a result of {@link #encode}, or 0 if the bytes are something else. */
     public static long endIndex(ByteBuffer entries) {
         try {
@@ -346,10 +365,7 @@ public final class RaftLogFiles {
         nextIndex++;
         visitor.entry(segment, position, end, entry);
         if (entry.hasStateMachineLogEntry()) {
-            commands.add(new Entry(
-                    entry.getTerm(),
-                    entry.getIndex(),
-                    entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+            commands.add(command(entry));
         }
     }
 

@@ -3,6 +3,7 @@ package io.gq.raft.wal;
 import io.gq.core.GroupId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * What the write-ahead log needs to know about groups whose creation it holds. Such a group is <i>registered</i> once its own files are
@@ -13,6 +14,12 @@ public interface GroupCreations {
     void syncDirectories() throws IOException;
 
     boolean isRegistered(GroupId group);
+
+    /**
+     * Returns whether a group that an earlier process has logged records for can do without their replay until it opens. From then on, one
+     * that is not registered is known by the registration in those records.
+     */
+    boolean deferReplay(GroupId group, Optional<ByteBuffer> registration) throws IOException;
 
     /** The log has not stored the creation. Durably records that the group has acknowledged nothing until it is registered. */
     void begin(GroupId group) throws IOException;

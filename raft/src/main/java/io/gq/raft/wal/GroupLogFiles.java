@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -45,15 +46,19 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     /** Larger writes of entries gain nothing from sharing a sync, and would delay the other groups. */
     private static final int LOGGED_BYTES_MAX = 128 << 10;
 
+    /** A new group's log is copied from file to file of the write-ahead log only up to this size. */
+    private static final int CARRIED_BYTES_MAX = 4 << 10;
+
     private final GroupId group;
     private final StorageFiles files;
     private final Path directory;
     private final WriteAheadLog wal;
     private final Change syncPayloads;
     private final Consumer<IOException> onFailure;
-    private final WriteAheadLog.Member member = this::syncAll;
+    private final WriteAheadLog.Member member = new Member();
 
     private volatile RaftStorageMetadata vote;
+    private volatile RaftStorageMetadata loggedVote;
     private volatile CompletableFuture<Void> voteStored = STORED;
     private volatile @Nullable IOException failure;
     private volatile boolean closed;
@@ -82,6 +87,8 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     /** Set while the group has no files of its own. */
     private @Nullable ByteBuffer registration;
 
+    private boolean hasLoggedPayloads;
+
     /** Whether the segment that {@link #create} started is still waiting for {@link #startSegment}. */
     private boolean firstSegmentIsUnused;
 
@@ -107,6 +114,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         this.segments = new LogDirectory(files, directory);
         this.wal = wal;
         this.vote = vote;
+        this.loggedVote = vote;
         this.syncPayloads = syncPayloads;
         this.onFailure = onFailure;
     }
@@ -123,17 +131,65 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
      * @return completes with true once the creation and the vote are durable, or with false if that takes a call of {@link #sync}
      */
     public synchronized CompletableFuture<Boolean> create(ByteBuffer newRegistration) {
-        ByteBuffer firstVote = VoteFile.encode(vote);
+        startUnregistered(newRegistration);
+        created = wal.append(creationRecords(newRegistration), member);
+        return created;
+    }
+
+    private synchronized void startUnregistered(ByteBuffer newRegistration) {
         registration = newRegistration;
         firstSegmentIsUnused = true;
-        unwritten.add(() -> {
-            segments.start(0);
-            WholeFiles.replace(files, directory.resolve(VoteFile.NAME), firstVote);
-        });
-        WalRecord magic = enqueue(RaftLogFiles.magic());
-        created = wal.append(
-                List.of(WalRecord.create(group, newRegistration), WalRecord.vote(group, firstVote), magic), member);
-        return created;
+        unwritten.add(this::createFiles);
+        enqueue(RaftLogFiles.magic());
+    }
+
+    /** A replay may replace the vote until the group is registered, so it must not be a later one than the logged. */
+    private void createFiles() throws IOException {
+        RaftStorageMetadata logged = loggedVote;
+        segments.start(0);
+        WholeFiles.replace(files, directory.resolve(VoteFile.NAME), VoteFile.encode(logged));
+        voteUnsynced = !logged.equals(vote);
+    }
+
+    /** Returns everything that a group without files and payloads consists of. */
+    private synchronized List<WalRecord> creationRecords(ByteBuffer unregistered) {
+        List<WalRecord> records = new ArrayList<>(
+                List.of(WalRecord.create(group, unregistered), WalRecord.vote(group, VoteFile.encode(vote))));
+        long position = 0;
+        for (ByteBuffer part : Objects.requireNonNull(unwrittenEntries)) {
+            records.add(WalRecord.entries(group, 0, position, part));
+            position += part.remaining();
+        }
+        return records;
+    }
+
+    /** Continues where an earlier process has ended, without waiting for the disk. An alternative to {@link #create}. */
+    public void resume(LoggedTail tail) {
+        synchronized (writing) {
+            voteUnsynced = tail.voted();
+            resumeEntries(tail);
+        }
+        tail.source().handOver(member);
+    }
+
+    private synchronized void resumeEntries(LoggedTail tail) {
+        ByteBuffer unregistered = tail.registration();
+        hasLoggedPayloads = !tail.source().payloads().isEmpty();
+        if (unregistered != null) {
+            startUnregistered(unregistered);
+        }
+        if (!tail.entries().hasRemaining()) {
+            return;
+        }
+        if (unregistered == null) {
+            long firstIndex = tail.startIndex();
+            long position = tail.position();
+            unwritten.add(() -> segments.resume(firstIndex, position));
+            continueAt(firstIndex, position, false);
+        }
+        firstSegmentIsUnused = false;
+        readableEndIndex = tail.storedEndIndex();
+        enqueue(tail.entries(), tail.endIndex() - 1);
     }
 
     /** Makes the change together with the group's first files. Returns false, and does nothing, if those are written already. */
@@ -146,13 +202,20 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         return readableEndIndex;
     }
 
-    /** Continues a synced open segment, whose entries end before the index and at the position. */
+    /** Continues a synced open segment, whose entries end before the index and at the position, unless {@link #resume} has done so. */
     public void resumeSegment(long firstIndex, long nextIndex, long position) throws IOException {
+        if (hasSegment()) {
+            return;
+        }
         change(() -> {
             segments.resume(firstIndex, position);
             readableEndIndex = nextIndex;
             continueAt(firstIndex, position, false);
         });
+    }
+
+    private synchronized boolean hasSegment() {
+        return endPosition > 0;
     }
 
     public void startSegment(long firstIndex) throws IOException {
@@ -205,6 +268,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         checkOpen();
         List<WalRecord> records = new ArrayList<>(unloggedRolls.size() + payloads.size() + 1);
         payloads.forEach(payload -> records.add(WalRecord.payload(group, payload)));
+        hasLoggedPayloads |= !payloads.isEmpty();
         records.addAll(unloggedRolls);
         records.add(enqueue(entries, lastIndex));
         unloggedRolls.clear();
@@ -389,7 +453,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             voteUnsynced = true;
             if (logs) {
                 voteStored = wal.append(List.of(WalRecord.vote(group, VoteFile.encode(wanted))), member)
-                        .thenCompose(this::afterLoggingVote);
+                        .thenCompose(logged -> afterLogging(wanted, logged));
             } else {
                 storingVote = true;
                 storeVote();
@@ -399,8 +463,12 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     }
 
     /** The files of a group that has failed are restored from what was logged until then, so a later record does not count. */
-    private CompletableFuture<Void> afterLoggingVote(boolean logged) {
-        return logged && failure == null ? STORED : wal.inBackground(() -> change(this::storeVote));
+    private CompletableFuture<Void> afterLogging(RaftStorageMetadata wanted, boolean logged) {
+        if (!logged || failure != null) {
+            return wal.inBackground(() -> change(this::storeVote));
+        }
+        loggedVote = wanted;
+        return STORED;
     }
 
     /** Whether {@link #persist} is likely to block. */
@@ -440,11 +508,32 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         }
     }
 
-    private void syncAll() throws IOException {
-        synchronized (writing) {
-            if (!closed || failure != null) {
-                sync();
-                writeVote(); // if this fails, the old file is intact and the group can continue
+    private final class Member implements WriteAheadLog.Member {
+        @Override
+        public void sync() throws IOException {
+            synchronized (writing) {
+                if (!closed || failure != null) {
+                    GroupLogFiles.this.sync();
+                    writeVote(); // if this fails, the old file is intact and the group can continue
+                }
+            }
+        }
+
+        /** Under both locks, so that the copy precedes any later vote or release. */
+        @Override
+        public boolean carry(WriteAheadLog.Carrier carrier) {
+            synchronized (writing) {
+                synchronized (GroupLogFiles.this) {
+                    ByteBuffer unregistered = registration;
+                    return unregistered != null
+                            && !closed
+                            && failure == null
+                            && created.getNow(false)
+                            && !hasLoggedPayloads
+                            && !unwrittenRoll
+                            && endPosition <= CARRIED_BYTES_MAX
+                            && carrier.offer(creationRecords(unregistered), this);
+                }
             }
         }
     }
@@ -513,7 +602,9 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             return;
         }
         try {
-            wal.release(group);
+            if (!wal.isStopping()) {
+                wal.release(group);
+            }
         } catch (IOException e) {
             LOG.debug("the records are released when the group is reopened group={}", group, e);
         }

@@ -35,7 +35,7 @@ final class WalEvidence {
     }
 
     /** Passes on the files with their records, oldest first, and returns a sentence for each kind of damage. Changes nothing. */
-    List<String> read(BiConsumer<WalFile, List<WalRecord>> consumer) throws IOException {
+    List<String> read(BiConsumer<WalFile, WalFile.Content> consumer) throws IOException {
         List<String> damage = new ArrayList<>();
         try {
             ends.checkIntact();
@@ -49,7 +49,7 @@ final class WalEvidence {
             WalFile.Content content = file.read();
             content.damage().ifPresent(damage::add);
             hasBlocks |= file.hasBlocks();
-            consumer.accept(file, content.records());
+            consumer.accept(file, content);
         }
         if (!expected.isEmpty() || (!hasBlocks && files.exists(marker))) {
             damage.add("files of the write-ahead log in " + directory + " are missing or empty");

@@ -34,8 +34,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 final class WalFile {
-    /** @param damage present if a block that had been synced is invalid or missing */
-    record Content(List<WalRecord> records, Optional<String> damage) {}
+    /**
+     * @param synced how many of the records lie within the recorded length. The others may be only in the page cache
+     * @param damage present if a block that had been synced is invalid or missing
+     */
+    record Content(List<WalRecord> records, int synced, Optional<String> damage) {}
 
     private static final int MAGIC = 0x47515731;
     private static final int HEADER_BYTES = 3 * Integer.BYTES;
@@ -148,6 +151,7 @@ final class WalFile {
         UnusedSpace space = new UnusedSpace(witnessed);
         long filledBeforeLast = 0;
         int firstInvalid = -1;
+        int synced = 0;
         int end = 0;
         int position = 0;
         while (position <= bytes.limit() - HEADER_BYTES) {
@@ -166,6 +170,7 @@ final class WalFile {
             while (body.hasRemaining()) {
                 records.add(WalRecord.decode(body));
             }
+            synced = end <= endPosition ? records.size() : synced;
         }
         hasBlocks |= end > 0;
         // The filler that was written with the last block is durable only if that block was synced.
@@ -178,6 +183,7 @@ final class WalFile {
         }
         return new Content(
                 records,
+                synced,
                 firstInvalid < 0
                         ? Optional.empty()
                         : Optional.of(path() + " is corrupt or has lost its end, at position " + firstInvalid));

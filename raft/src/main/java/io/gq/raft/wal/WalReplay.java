@@ -3,94 +3,109 @@ package io.gq.raft.wal;
 import io.gq.core.GroupId;
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.FileWrite;
 import io.gq.raft.disk.RaftLogFiles;
-import io.gq.raft.disk.SyncedEnds;
 import io.gq.raft.disk.VoteFile;
 import io.gq.raft.disk.WholeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the records of a write-ahead log, in order, and writes them to the files of their groups. Replaying twice is harmless. */
+/** Collects one group's records in a write-ahead log, in order, and writes them to its files. Replaying twice is harmless. */
 final class WalReplay {
-    private static final class Changes {
-        /** Entries and rolls. */
-        final List<WalRecord> log = new ArrayList<>();
-
-        final Map<String, List<WalRecord>> payloads = new LinkedHashMap<>();
-
-        @Nullable
-        ByteBuffer vote;
-
-        @Nullable
-        ByteBuffer registration;
-    }
-
+    private final WriteAheadLog.Setup setup;
     private final StorageFiles files;
-    private final GroupCreations creations;
-    private final SyncedEnds ends;
-    private final Map<GroupId, Changes> groups = new HashMap<>();
+    private final GroupId group;
 
-    WalReplay(StorageFiles files, GroupCreations creations, SyncedEnds ends) {
-        this.files = files;
-        this.creations = creations;
-        this.ends = ends;
+    /** Entries and rolls. */
+    private final List<WalRecord> log = new ArrayList<>();
+
+    private final Map<String, List<WalRecord>> payloads = new LinkedHashMap<>();
+    private @Nullable ByteBuffer vote;
+    private @Nullable ByteBuffer registration;
+
+    WalReplay(WriteAheadLog.Setup setup, GroupId group) {
+        this.setup = setup;
+        this.files = setup.files();
+        this.group = group;
     }
 
     void add(WalRecord record) {
-        Changes changes = groups.computeIfAbsent(record.group(), group -> new Changes());
         switch (record.kind()) {
-            case ENTRIES, ROLL -> changes.log.add(record);
+            case ENTRIES, ROLL -> log.add(record);
             case PAYLOAD ->
-                changes.payloads
-                        .computeIfAbsent(record.file(), file -> new ArrayList<>())
+                payloads.computeIfAbsent(record.file(), file -> new ArrayList<>())
                         .add(record);
-            case VOTE -> changes.vote = record.bytes();
-            case CREATE -> changes.registration = record.bytes();
-            case RELEASE -> groups.put(record.group(), new Changes());
+            case VOTE -> vote = record.bytes();
+            case CREATE -> registration = record.bytes();
+            case RELEASE -> {
+                log.clear();
+                payloads.clear();
+                vote = null;
+                registration = null;
+            }
         }
     }
 
-    Set<GroupId> groups() {
-        return Set.copyOf(groups.keySet());
+    boolean rolls() {
+        return log.stream().anyMatch(record -> record.kind() == WalRecord.Kind.ROLL);
+    }
+
+    /** Entries and rolls. */
+    List<WalRecord> log() {
+        return log;
+    }
+
+    List<FileWrite> payloads() {
+        return payloads.values().stream()
+                .flatMap(List::stream)
+                .map(WalRecord::fileWrite)
+                .toList();
+    }
+
+    Optional<ByteBuffer> vote() {
+        return Optional.ofNullable(vote);
+    }
+
+    /** Present if the records hold the group's creation, whether or not it has been registered since. */
+    Optional<ByteBuffer> registration() {
+        return Optional.ofNullable(registration);
     }
 
     /**
      * Durable when it returns. Only a roll, a group's creation or a file's first payload creates a file: any other that is missing was
      * sealed, deleted or lost, and opening detects the last. Different groups may be applied concurrently.
      */
-    void apply(GroupId group, Path directory, Path payloadDirectory) throws IOException {
-        Changes changes = groups.getOrDefault(group, new Changes());
-        ByteBuffer registration =
-                changes.registration == null || creations.isRegistered(group) ? null : changes.registration;
-        if (registration != null) {
+    void apply() throws IOException {
+        Path directory = setup.groupDirectory().apply(group);
+        Path payloadDirectory = setup.payloadDirectory().apply(group);
+        ByteBuffer unregistered = registration == null || setup.creations().isRegistered(group) ? null : registration;
+        if (unregistered != null) {
             files.createDirectories(payloadDirectory);
-            create(directory, Objects.requireNonNull(changes.vote));
+            create(directory, Objects.requireNonNull(vote));
         }
-        applyPayloads(changes.payloads, payloadDirectory);
-        applyLog(changes.log, directory);
-        if (registration != null) {
-            ends.addLog(group);
-            creations.register(group, registration);
-        } else if (changes.vote != null) {
-            applyVote(changes.vote, directory.resolve(VoteFile.NAME));
+        applyPayloads(payloadDirectory);
+        applyLog(directory);
+        if (unregistered != null) {
+            setup.ends().addLog(group);
+            setup.creations().register(group, unregistered);
+        } else if (vote != null) {
+            applyVote(vote, directory.resolve(VoteFile.NAME));
         }
         if (files.exists(directory.resolve(VoteFile.NAME))) {
-            ends.raiseLog(group, endIndex(changes.log));
+            setup.ends().raiseLog(group, endIndex());
         }
     }
 
-    private static long endIndex(List<WalRecord> log) {
+    private long endIndex() {
         long end = 0;
         for (int i = log.size() - 1; i >= 0 && end == 0; i--) {
             if (log.get(i).kind() == WalRecord.Kind.ENTRIES) {
@@ -101,15 +116,15 @@ final class WalReplay {
     }
 
     /** A group is registered before it writes a vote that was not logged, so the file cannot hold a later one. */
-    private void create(Path directory, ByteBuffer vote) throws IOException {
+    private void create(Path directory, ByteBuffer loggedVote) throws IOException {
         files.createDirectories(directory);
         if (!hasSegmentAfter(directory, -1)) {
             files.open(LogDirectory.openSegment(directory, 0)).close();
         }
-        WholeFiles.replace(files, directory.resolve(VoteFile.NAME), vote);
+        WholeFiles.replace(files, directory.resolve(VoteFile.NAME), loggedVote);
     }
 
-    private void applyPayloads(Map<String, List<WalRecord>> payloads, Path directory) throws IOException {
+    private void applyPayloads(Path directory) throws IOException {
         boolean created = false;
         for (Map.Entry<String, List<WalRecord>> file : payloads.entrySet()) {
             Path path = directory.resolve(file.getKey());
@@ -124,9 +139,9 @@ final class WalReplay {
         }
     }
 
-    private void applyLog(List<WalRecord> records, Path directory) throws IOException {
+    private void applyLog(Path directory) throws IOException {
         List<WalRecord> entries = new ArrayList<>();
-        for (WalRecord record : records) {
+        for (WalRecord record : log) {
             boolean rolls = record.kind() == WalRecord.Kind.ROLL;
             if (!entries.isEmpty() && (rolls || entries.get(0).startIndex() != record.startIndex())) {
                 writeEntries(entries, directory);
@@ -141,7 +156,7 @@ final class WalReplay {
         if (!entries.isEmpty()) {
             writeEntries(entries, directory);
         }
-        if (records.stream().anyMatch(record -> record.kind() == WalRecord.Kind.ROLL) && files.exists(directory)) {
+        if (rolls() && files.exists(directory)) {
             files.syncDirectory(directory);
         }
     }
@@ -199,7 +214,7 @@ final class WalReplay {
         }
     }
 
-    private static RaftStorageMetadata later(RaftStorageMetadata stored, RaftStorageMetadata logged) {
+    static RaftStorageMetadata later(RaftStorageMetadata stored, RaftStorageMetadata logged) {
         boolean superseded = logged.getTerm() > stored.getTerm()
                 || (logged.getTerm() == stored.getTerm()
                         && stored.getVotedFor().toString().isEmpty());

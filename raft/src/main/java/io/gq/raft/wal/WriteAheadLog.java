@@ -15,10 +15,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * they sync only occasionally; this log is read only to repeat what those files may have lost.
  *
  * <ul>
- *   <li>A full file is deleted, oldest first, once every group with records in it has synced its own files.
+ *   <li>A full file is deleted, oldest first, once every group with records in it has synced its own files or copied them.
  *   <li>A group must {@link #release} its records before it changes its files in any way but appending.
  *   <li>The log is optional. If it is disabled or fails, groups sync their own files, so a failure here fences none of them.
  * </ul>
@@ -72,32 +71,44 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** The files of one group. */
     interface Member {
+        Member SYNCED = () -> {};
+
         /** Makes everything that the group has logged durable in its own files. */
         void sync() throws IOException;
+
+        /** An alternative to {@link #sync}. Returns whether the group has offered all its records, and the carrier has taken them. */
+        default boolean carry(Carrier carrier) {
+            return false;
+        }
+    }
+
+    /** Copies records to the next file. */
+    interface Carrier {
+        /** Does not wait for the disk. */
+        boolean offer(List<WalRecord> records, Member member);
     }
 
     /** Records of one group, which are stored in the same block. */
-    private record Pending(List<WalRecord> records, Member member, CompletableFuture<Boolean> logged) {
+    private record Pending(List<WalRecord> records, Member member, boolean copy, CompletableFuture<Boolean> logged) {
         WalRecord first() {
             return records.get(0);
         }
     }
 
-    /** @param members the groups that have unreleased records in the file */
-    private record Part(WalFile file, Map<GroupId, Member> members) {}
-
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
-    private static final Member SYNCED = () -> {};
     private static final int BLOCK_BYTES_MAX = 1 << 20;
 
     /** Bounds the disk space, and the replay after a crash, if groups are slow to sync their files. */
-    private static final int FILES_MAX = 3;
+    static final int FILES_MAX = 3;
 
     /** Bounds how long the groups' own files lag behind on a quiet broker, and how long a copy of a record outlives its deletion. */
     static final Duration FILE_AGE_MAX = Duration.ofSeconds(30);
 
     /** Deleting a file takes several syncs for each group in it, so a file may stay another period for each this many groups. */
     static final int GROUPS_PER_AGE = 3_000;
+
+    /** A file with nothing but copies is replaced only so that it does not lie unread for months. */
+    static final int IDLE_AGES = 120;
 
     /** The groups of a topic are deleted one by one; waiting lets them share one change of file. */
     static final Duration ERASE_DELAY = Duration.ofSeconds(2);
@@ -109,14 +120,17 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private final Setup setup;
     private final WalEvidence evidence;
-    private final List<Part> parts = new CopyOnWriteArrayList<>();
+    private final List<WalPart> parts;
+    private final WalRecovery recovery;
+
+    /** Whether a group has opened with the records of an earlier process since the last look at the files' age. */
+    private final AtomicBoolean resuming = new AtomicBoolean();
 
     /** Groups whose own files may lack logged records, and that no open {@link Member} can repair. */
-    private final Set<GroupId> unrestored = ConcurrentHashMap.newKeySet();
+    private final Set<GroupId> unrestored;
 
     private final Object reclaiming = new Object();
     private final AtomicBoolean reclaimScheduled = new AtomicBoolean();
-    private boolean corrupt;
     private boolean missingFilesForgotten;
 
     private final Deque<Pending> queue = new ArrayDeque<>();
@@ -126,51 +140,74 @@ public final class WriteAheadLog implements AutoCloseable {
     private final Object writing = new Object();
     private final SyncSpeed speed = new SyncSpeed();
     private final BlockBuffer blocks = new BlockBuffer();
-    private volatile @Nullable Part active;
+    private volatile @Nullable WalPart active;
     private Scheduler.Cancellable expiry = () -> {};
     private boolean expiresSoon;
+    private boolean hasOnlyCopies;
     private int extensions;
     private long lastSequence;
     private long retryAtNanos;
     private boolean closed;
+    private volatile boolean stopping;
     private final AtomicBoolean lengthSyncScheduled = new AtomicBoolean();
 
-    private WriteAheadLog(Setup setup) {
+    private WriteAheadLog(Setup setup) throws IOException {
         this.setup = setup;
         this.evidence = new WalEvidence(setup.files(), setup.directory(), setup.ends());
         this.bursts = new CreationBursts(setup.nanoClock(), setup.scheduler(), this::startWriting);
         this.retryAtNanos = setup.nanoClock().getAsLong();
+        this.recovery = WalRecovery.run(setup, evidence);
+        this.parts = new CopyOnWriteArrayList<>(recovery.parts());
+        this.unrestored = recovery.failed();
+        this.lastSequence =
+                parts.isEmpty() ? 0 : parts.get(parts.size() - 1).file.sequence();
     }
 
     /**
-     * Replays what an earlier process left. A group whose files cannot be written is replayed again by {@link #restore}. The caller must
-     * act on {@link #isCorrupt} before it calls {@link #reclaim}, which deletes the evidence.
+     * Reads what an earlier process left. A group's files are complete only after {@link #restore}, unless it opens through {@link #claim}.
+     * The caller must act on {@link #isCorrupt} before it calls {@link #start}, which deletes the evidence.
      */
     public static WriteAheadLog open(Setup setup) throws IOException {
-        WriteAheadLog log = new WriteAheadLog(setup);
-        WalReplay replay = log.newReplay();
-        for (String damage : log.evidence.read((file, records) -> log.load(file, records, replay))) {
-            LOG.error("the write-ahead log is damaged, so no replica in it is trusted damage=\"{}\"", damage);
-            log.corrupt = true;
+        return new WriteAheadLog(setup);
+    }
+
+    /** Deletes the files of the earlier process, or keeps them for the groups that can open without a replay. */
+    public void start() {
+        if (recovery.waiting().isEmpty()) {
+            reclaim();
+            return;
         }
-        Parallel.forEach(replay.groups(), setup.background(), group -> {
-            try {
-                replay.apply(
-                        group,
-                        setup.groupDirectory().apply(group),
-                        setup.payloadDirectory().apply(group));
-            } catch (IOException e) {
-                LOG.warn("cannot replay the write-ahead log into a group's files group={}", group, e);
-                log.unrestored.add(group);
+        try {
+            setup.ends().sync();
+            release(recovery.replayed());
+            reclaimOnceResumed();
+        } catch (IOException e) {
+            LOG.warn("cannot keep the write-ahead log of the last run cause={}", e.toString());
+            reclaim();
+        }
+    }
+
+    private void reclaimOnceResumed() {
+        setup.scheduler().after(FILE_AGE_MAX, () -> {
+            if (!stopping && hasEarlierFiles()) {
+                if (!resuming.getAndSet(false)) {
+                    reclaimSoon();
+                }
+                reclaimOnceResumed();
             }
         });
-        if (!log.parts.isEmpty()) {
-            LOG.info(
-                    "write-ahead log replayed files={} groups={}",
-                    log.parts.size(),
-                    replay.groups().size());
-        }
-        return log;
+    }
+
+    private boolean hasEarlierFiles() {
+        return recovery.parts().stream().anyMatch(parts::contains);
+    }
+
+    /** Returns the records that a closed group can open with, instead of calling {@link #restore}. The caller must close the result. */
+    public Optional<LoggedGroup> claim(GroupId group) {
+        Optional<LoggedGroup> claimed =
+                Optional.ofNullable(recovery.waiting().get(group)).filter(LoggedGroup::claim);
+        claimed.ifPresent(unused -> resuming.set(true));
+        return claimed;
     }
 
     /** The number of records that await a replay, and the groups whose creation is among them. */
@@ -180,7 +217,8 @@ public final class WriteAheadLog implements AutoCloseable {
     public static Backlog verify(StorageFiles files, Path directory, SyncedEnds ends)
             throws IOException, DamagedReplicaException {
         List<WalRecord> records = new ArrayList<>();
-        List<String> damage = new WalEvidence(files, directory, ends).read((file, found) -> records.addAll(found));
+        List<String> damage =
+                new WalEvidence(files, directory, ends).read((file, found) -> records.addAll(found.records()));
         if (!damage.isEmpty()) {
             throw new DamagedReplicaException(String.join("; ", damage));
         }
@@ -192,23 +230,9 @@ public final class WriteAheadLog implements AutoCloseable {
                         .collect(Collectors.toSet()));
     }
 
-    private WalReplay newReplay() {
-        return new WalReplay(setup.files(), setup.creations(), setup.ends());
-    }
-
-    private void load(WalFile file, List<WalRecord> records, WalReplay replay) {
-        Part part = new Part(file, new ConcurrentHashMap<>());
-        for (WalRecord record : records) {
-            replay.add(record);
-            part.members().put(record.group(), SYNCED);
-        }
-        parts.add(part);
-        lastSequence = file.sequence();
-    }
-
     /** Whether synced records were unreadable or missing when the log was opened. Any group may then lack entries or a vote. */
     public boolean isCorrupt() {
-        return corrupt;
+        return recovery.corrupt();
     }
 
     boolean isEnabled() {
@@ -230,7 +254,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Returns a future that completes with true once all the records are durable, or with false if the group has to sync its own files. */
     CompletableFuture<Boolean> append(List<WalRecord> records, Member member) {
-        Pending pending = enqueue(records, member);
+        Pending pending = enqueue(records, member, false);
         if (pending.first().kind() == WalRecord.Kind.CREATE) {
             bursts.queued();
         } else {
@@ -239,8 +263,13 @@ public final class WriteAheadLog implements AutoCloseable {
         return pending.logged();
     }
 
-    private Pending enqueue(List<WalRecord> records, Member member) {
-        Pending pending = new Pending(records, member, new CompletableFuture<>());
+    /** As {@link #append}, for records of an older file. The caller must {@link #await} the result. */
+    CompletableFuture<Boolean> enqueueCopy(List<WalRecord> records, Member member) {
+        return enqueue(records, member, true).logged();
+    }
+
+    private Pending enqueue(List<WalRecord> records, Member member, boolean copy) {
+        Pending pending = new Pending(records, member, copy, new CompletableFuture<>());
         synchronized (queue) {
             queue.add(pending);
         }
@@ -259,7 +288,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** As {@link #append}, but writes on the calling thread. */
     boolean appendNow(WalRecord record, Member member) {
-        return await(enqueue(List.of(record), member).logged());
+        return await(enqueue(List.of(record), member, false).logged());
     }
 
     /** Writes on the calling thread until a result of {@link #append} is known. */
@@ -329,7 +358,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private boolean write(List<Pending> block) {
         try {
-            Part part = activePart(block);
+            WalPart part = activePart(block);
             if (part == null) {
                 return false;
             }
@@ -337,22 +366,23 @@ public final class WriteAheadLog implements AutoCloseable {
             boolean createsGroup = false;
             for (Pending pending : block) {
                 // Before the write, because a write that fails may still reach the disk.
-                part.members().put(pending.first().group(), pending.member());
+                part.members.put(pending.first().group(), pending.member());
                 records.addAll(pending.records());
                 createsGroup |= pending.first().kind() == WalRecord.Kind.CREATE;
+                hasOnlyCopies &= pending.copy();
             }
             if (createsGroup) {
                 setup.creations().syncDirectories();
             }
             long start = setup.nanoClock().getAsLong();
-            boolean first = !part.file().hasBlocks();
-            boolean preallocated = part.file().append(records, blocks::take);
+            boolean first = !part.file.hasBlocks();
+            boolean preallocated = part.file.append(records, blocks::take);
             speed.record(setup.nanoClock().getAsLong() - start);
-            evidence.appended(part.file(), first);
-            if (!first && !preallocated && part.file().isWitnessed()) {
+            evidence.appended(part.file, first);
+            if (!first && !preallocated && part.file.isWitnessed()) {
                 syncLengthSoon();
             }
-            if (part.file().endPosition() >= setup.fileBytes()) {
+            if (part.file.endPosition() >= setup.fileBytes()) {
                 seal();
             }
             return true;
@@ -379,9 +409,9 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    private @Nullable Part activePart(List<Pending> block) throws IOException {
+    private @Nullable WalPart activePart(List<Pending> block) throws IOException {
         boolean witnessed = setup.ends().isEnabled();
-        if (active != null && active.file().isWitnessed() != witnessed) {
+        if (active != null && active.file.isWitnessed() != witnessed) {
             seal(); // the upgrade has been finalized
         }
         if (active != null || closed) {
@@ -400,10 +430,11 @@ public final class WriteAheadLog implements AutoCloseable {
         }
         setup.files().createDirectories(setup.directory());
         WalFile file = new WalFile(setup.files(), setup.directory(), ++lastSequence, now, witnessed);
-        Part part = new Part(file, new ConcurrentHashMap<>());
+        WalPart part = new WalPart(file);
         active = part; // first, or reclaim() would take it for a full file
         parts.add(part);
         expiresSoon = false;
+        hasOnlyCopies = true;
         extensions = 0;
         expireAfter(FILE_AGE_MAX);
         return part;
@@ -418,19 +449,20 @@ public final class WriteAheadLog implements AutoCloseable {
     /** A file that is not full waits for the older ones. At {@link #FILES_MAX}, every group would pay for syncs of its own. */
     private void expire(long sequence) {
         synchronized (writing) {
-            Part part = active;
+            WalPart part = active;
             if (part == null || sequence != lastSequence) {
                 return;
             }
-            boolean due = expiresSoon
-                    ? parts.size() < FILES_MAX
-                    : parts.size() == 1 && extensions >= part.members().size() / GROUPS_PER_AGE;
+            int ages = hasOnlyCopies ? IDLE_AGES : part.members.size() / GROUPS_PER_AGE;
+            boolean due = expiresSoon ? parts.size() < FILES_MAX : parts.size() == 1 && extensions >= ages;
             if (due) {
                 seal();
             } else {
                 extensions++;
                 expireAfter(FILE_AGE_MAX);
-                reclaimSoon();
+                if (expiresSoon || !hasEarlierFiles()) {
+                    reclaimSoon();
+                }
             }
         }
     }
@@ -451,15 +483,35 @@ public final class WriteAheadLog implements AutoCloseable {
             writeBlock();
         }
         synchronized (writing) { // a block that is being written has registered its groups by now
-            if (parts.stream().noneMatch(part -> part.members().containsKey(group))) {
+            if (parts.stream().noneMatch(part -> part.members.containsKey(group))) {
                 return;
             }
         }
         setup.ends().sync(); // it is the only evidence of those records from now on
-        if (!appendNow(WalRecord.release(group), SYNCED)) {
+        release(Set.of(group));
+    }
+
+    private void release(Set<GroupId> groups) throws IOException {
+        List<Pending> releases = groups.stream()
+                .map(group -> enqueue(List.of(WalRecord.release(group)), Member.SYNCED, false))
+                .toList();
+        boolean logged = true;
+        for (Pending release : releases) {
+            logged &= await(release.logged());
+        }
+        if (!logged) {
             throw new IOException("cannot write to the write-ahead log in " + setup.directory());
         }
-        parts.forEach(part -> part.members().remove(group));
+        parts.forEach(part -> groups.forEach(part.members::remove));
+    }
+
+    /** All groups are about to close. They need no release, because their files no longer change and {@link #close} deletes the log. */
+    public void beginStop() {
+        stopping = true;
+    }
+
+    boolean isStopping() {
+        return stopping;
     }
 
     private boolean isQueued(GroupId group) {
@@ -480,33 +532,38 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Makes the files of a closed group complete and independent of this log. Must precede opening or rewriting them. */
     public void restore(GroupId group) throws IOException {
+        replayIfWaiting(group);
         if (unrestored.contains(group)) {
-            WalReplay replay = newReplay();
+            WalReplay replay = new WalReplay(setup, group);
             synchronized (reclaiming) {
-                for (Part part : parts) {
-                    Part written = active;
-                    if (written == null
-                            || written.file().sequence() != part.file().sequence()) {
-                        readGroup(part.file(), group, replay);
+                for (WalPart part : parts) {
+                    if (!part.equals(active)) {
+                        readGroup(part.file, group, replay);
                     } else {
                         synchronized (writing) { // only for the file that can change, because it delays all groups
-                            readGroup(part.file(), group, replay);
+                            readGroup(part.file, group, replay);
                         }
                     }
                 }
             }
-            replay.apply(
-                    group,
-                    setup.groupDirectory().apply(group),
-                    setup.payloadDirectory().apply(group));
+            replay.apply();
         }
         forget(group);
     }
 
     /** As {@link #restore}, for only reading the files, so it writes nothing unless they are incomplete. */
     public void restoreIfAbandoned(GroupId group) throws IOException {
+        replayIfWaiting(group);
         if (unrestored.contains(group)) {
             restore(group);
+        }
+    }
+
+    /** Writes the records of an earlier process to the files of a group that has not opened since. */
+    public void replayIfWaiting(GroupId group) throws IOException {
+        LoggedGroup logged = recovery.waiting().get(group);
+        if (logged != null) {
+            logged.replay();
         }
     }
 
@@ -532,8 +589,9 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     private void forget(GroupId group) throws IOException {
+        Optional.ofNullable(recovery.waiting().remove(group)).ifPresent(LoggedGroup::discard);
         if (unrestored.remove(group)) {
-            parts.forEach(part -> part.members().replace(group, SYNCED));
+            parts.forEach(part -> part.members.replace(group, Member.SYNCED));
             reclaimSoon();
         }
         release(group);
@@ -553,14 +611,13 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /** Deletes the files that are no longer written, up to the first one that a group still depends on. */
-    @SuppressWarnings("ReferenceEquality")
     public void reclaim() {
         synchronized (reclaiming) {
-            if (corrupt && !missingFilesForgotten) {
+            if (isCorrupt() && !missingFilesForgotten) {
                 forgetMissingFiles();
             }
-            for (Part part : parts) {
-                if (part == active || !delete(part)) {
+            for (WalPart part : parts) {
+                if (part.equals(active) || !delete(part)) {
                     return;
                 }
             }
@@ -579,42 +636,31 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     private List<WalFile> files(int skipped) {
-        return parts.stream().skip(skipped).map(Part::file).toList();
+        return parts.stream().skip(skipped).map(part -> part.file).toList();
     }
 
-    private boolean isNeededToRestore(Part part) {
-        return unrestored.stream().anyMatch(part.members()::containsKey);
+    private boolean isNeededToRestore(WalPart part) {
+        return unrestored.stream().anyMatch(part.members::containsKey);
     }
 
-    /** A group's sync also covers its records in the later files that are complete, which lets a slow broker catch up. */
-    @SuppressWarnings("ReferenceEquality")
-    private void syncMembers(Part part) throws IOException {
-        List<Part> sealed = parts.stream().filter(other -> other != active).toList();
-        Parallel.forEach(List.copyOf(part.members().entrySet()), setup.background(), member -> {
-            member.getValue().sync();
-            sealed.forEach(other -> other.members().replace(member.getKey(), member.getValue(), SYNCED));
-        });
-    }
-
-    private boolean delete(Part part) {
+    private boolean delete(WalPart part) {
         try {
             if (isNeededToRestore(part)) {
                 return false;
             }
-            syncMembers(part);
-            setup.ends().setWalFile(part.file().id(), 0);
+            List<WalPart> sealed =
+                    parts.stream().filter(other -> !other.equals(active)).toList();
+            new WalRetirement(this, setup, part, sealed).run();
+            setup.ends().setWalFile(part.file.id(), 0);
             setup.ends().sync();
             synchronized (writing) {
                 evidence.unmarkExcept(files(1));
             }
-            part.file().delete();
+            part.file.delete();
             parts.remove(0);
             return true;
         } catch (IOException e) {
-            LOG.warn(
-                    "keeping a file of the write-ahead log file={} cause={}",
-                    part.file().path(),
-                    e.toString());
+            LOG.warn("keeping a file of the write-ahead log file={} cause={}", part.file.path(), e.toString());
             return false;
         }
     }
@@ -624,15 +670,16 @@ public final class WriteAheadLog implements AutoCloseable {
     public void close() {
         synchronized (writing) {
             closed = true;
+            stopping = true;
             expiry.cancel();
             active = null;
         }
         reclaim();
-        for (Part part : parts) {
+        for (WalPart part : parts) {
             try {
-                part.file().close();
+                part.file.close();
             } catch (IOException e) {
-                LOG.warn("cannot close the write-ahead log file={}", part.file().path(), e);
+                LOG.warn("cannot close the write-ahead log file={}", part.file.path(), e);
             }
         }
     }

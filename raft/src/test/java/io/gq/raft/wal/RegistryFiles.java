@@ -6,6 +6,7 @@ import io.gq.raft.disk.WholeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Registers groups in a directory of a simulated disk. */
 public record RegistryFiles(StorageFiles disk) implements GroupCreations {
@@ -16,6 +17,11 @@ public record RegistryFiles(StorageFiles disk) implements GroupCreations {
 
     @Override
     public void begin(GroupId group) {}
+
+    @Override
+    public boolean deferReplay(GroupId group, Optional<ByteBuffer> registration) {
+        return true;
+    }
 
     @Override
     public boolean isRegistered(GroupId group) {

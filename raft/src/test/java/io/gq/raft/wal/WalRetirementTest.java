@@ -1,0 +1,185 @@
+package io.gq.raft.wal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gq.core.Feature;
+import io.gq.core.GroupId;
+import io.gq.core.replication.FileWrite;
+import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.disk.SyncedEnds;
+import io.gq.testing.FaultyFiles;
+import io.gq.testing.ManualScheduler;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.junit.jupiter.api.Test;
+
+/** What becomes of a new group when the file with its creation is deleted. */
+final class WalRetirementTest {
+    private static final Path WAL = Path.of("/wal");
+    private static final GroupId GROUP = new GroupId(new UUID(1, 0));
+    private static final RaftStorageMetadata VOTE = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("a"));
+
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private FaultyFiles disk = new FaultyFiles(1);
+    private int featureLevel = Feature.LEVEL_KNOWN;
+    private long fileBytes = 1 << 20;
+
+    private WriteAheadLog open() throws IOException {
+        return WriteAheadLog.open(new WriteAheadLog.Setup(
+                disk,
+                WAL,
+                SimulatedGroupLog::directory,
+                SimulatedGroupLog::payloadDirectory,
+                new RegistryFiles(disk),
+                SyncedEnds.read(disk, Path.of("/"), Feature.LEVEL_FIRST, () -> featureLevel),
+                () -> featureLevel,
+                fileBytes,
+                () -> 0,
+                scheduler,
+                tasks::add,
+                tasks::add,
+                tasks::add));
+    }
+
+    private GroupLogFiles create(WriteAheadLog wal, GroupId group, List<FileWrite> payloads) throws IOException {
+        Path directory = SimulatedGroupLog.directory(group);
+        disk.createDirectories(directory);
+        GroupLogFiles files = new GroupLogFiles(
+                group, disk, directory, wal, RaftStorageMetadata.getDefault(), () -> {}, failure -> {});
+        var unused = files.create(ByteBuffer.allocate(1));
+        files.startSegment(0);
+        files.persist(VOTE);
+        unused = files.append(entry(0), 0, payloads);
+        runTasks();
+        return files;
+    }
+
+    private static ByteBuffer entry(long index) throws IOException {
+        return RaftLogFiles.encode(
+                List.of(LogEntryProto.newBuilder().setTerm(7).setIndex(index).build()));
+    }
+
+    private void runTasks() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+
+    private void passPeriod() {
+        scheduler.advance(WriteAheadLog.FILE_AGE_MAX);
+        runTasks();
+    }
+
+    private boolean hasFiles(GroupId group) throws IOException {
+        return !disk.list(SimulatedGroupLog.directory(group)).isEmpty();
+    }
+
+    private void assertRecovers(long endIndex) throws Exception {
+        disk.crash();
+        tasks.clear();
+        WriteAheadLog wal = open();
+        wal.restore(GROUP);
+        Path directory = SimulatedGroupLog.directory(GROUP);
+        assertThat(wal.isCorrupt()).isFalse();
+        assertThat(RaftLogFiles.readVote(disk, directory)).isEqualTo(VOTE);
+        assertThat(RaftLogFiles.verify(disk, directory, 1_000, endIndex).endIndex())
+                .isEqualTo(endIndex);
+    }
+
+    @Test
+    void shouldCarryAnEmptyGroupFromFileToFile() throws Exception {
+        GroupLogFiles files = create(open(), GROUP, List.of());
+
+        for (int index = 1; index < 4; index++) {
+            List<Path> before = disk.list(WAL);
+            var unused = files.append(entry(index), index, List.of());
+            runTasks();
+            passPeriod();
+            assertThat(disk.list(WAL)).hasSize(1).isNotEqualTo(before);
+        }
+
+        assertThat(hasFiles(GROUP)).isFalse();
+        assertRecovers(4);
+    }
+
+    @Test
+    void shouldKeepAnEmptyGroupThroughAPowerFailureAtAnyStepOfTheCopy() throws Exception {
+        for (int operations = 1; operations < 30; operations++) {
+            disk = new FaultyFiles(operations);
+            WriteAheadLog wal = open();
+            create(wal, GROUP, List.of());
+            disk.powerOffAt(operations);
+
+            passPeriod();
+
+            assertRecovers(1);
+        }
+    }
+
+    @Test
+    void shouldRewriteAFileOfCopiesOnlyRarely() throws IOException {
+        create(open(), GROUP, List.of());
+        passPeriod();
+        long before = disk.operations();
+
+        for (int period = 0; period < WriteAheadLog.IDLE_AGES; period++) {
+            passPeriod();
+        }
+        assertThat(disk.operations()).isEqualTo(before);
+        passPeriod();
+        assertThat(disk.operations()).isGreaterThan(before);
+    }
+
+    @Test
+    void shouldWriteTheFilesOfAGroupWithAPayload() throws IOException {
+        create(open(), GROUP, List.of(new FileWrite("0.log", 0, ByteBuffer.allocate(1))));
+
+        passPeriod();
+
+        assertThat(hasFiles(GROUP)).isTrue();
+        assertThat(disk.list(WAL)).isEmpty();
+    }
+
+    @Test
+    void shouldWriteTheFilesIfTheCopyFails() throws Exception {
+        create(open(), GROUP, List.of());
+        disk.failForce(path -> path.startsWith(WAL), 1);
+
+        passPeriod();
+
+        assertThat(hasFiles(GROUP)).isTrue();
+        assertRecovers(1);
+    }
+
+    @Test
+    void shouldWriteTheFilesBeforeTheUpgradeIsFinalized() throws IOException {
+        featureLevel = Feature.SYNC_WITNESSES.level() - 1;
+        create(open(), GROUP, List.of());
+
+        passPeriod();
+
+        assertThat(hasFiles(GROUP)).isTrue();
+    }
+
+    @Test
+    void shouldWriteTheFilesOfTheGroupsThatWouldFillTheNextFile() throws IOException {
+        fileBytes = 20_000;
+        WriteAheadLog wal = open();
+        for (int i = 0; i < 40; i++) {
+            create(wal, new GroupId(new UUID(1, i)), List.of());
+        }
+
+        passPeriod();
+
+        assertThat(disk.list(Path.of("/registry"))).hasSizeBetween(10, 30);
+    }
+}
