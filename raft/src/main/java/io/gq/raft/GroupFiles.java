@@ -185,9 +185,13 @@ final class GroupFiles {
         };
     }
 
-    /** Registers the groups of which only the recorded end is left, so that they count as lost and are not founded again. */
-    void registerLost(Predicate<GroupId> awaitsRestore) throws IOException {
-        for (GroupId group : ends.logs()) {
+    /**
+     * Registers the groups of which only the recorded end is left, so that they count as lost and are not founded again.
+     *
+     * @param logLost whether the write-ahead log is corrupt. Even a group that never had files may then have voted
+     */
+    void registerLost(boolean logLost, Predicate<GroupId> awaitsRestore) throws IOException {
+        for (GroupId group : ends.logs(logLost ? 0 : 1)) {
             if (!awaitsRestore.test(group)) {
                 registerIfUnknown(group);
             }

@@ -93,7 +93,7 @@ public final class RaftHost implements GroupHost {
         Distrust lostLog =
                 new Distrust(false, "the broker's write-ahead log or its record of the logs' ends was damaged");
         newGroups.resolveUnregistered(wal.isCorrupt() ? lostLog : null, wal::awaitsRestore);
-        files.registerLost(wal::awaitsRestore);
+        files.registerLost(wal.isCorrupt(), wal::awaitsRestore);
         this.distrusted = new DistrustedGroups(
                 files.disk(), files.registry(), files::directory, this::hosted, wal, config.storedEntryBytesMax());
         if (wal.isCorrupt()) {

@@ -25,8 +25,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups that are created through the write-ahead log, and led without an election. No election timeout ever expires. */
 @Tag("slow")
@@ -233,9 +231,8 @@ final class FoundingTest {
         assertThat(second.raft.presence(group)).isEqualTo(Presence.GONE);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {SyncedEnds.NAME, RaftHost.WAL_DIRECTORY})
-    void shouldNotRecreateAGroupOfWhichOnlyTheMachinesFilesAreLeft(String witness) throws IOException {
+    @Test
+    void shouldNotRecreateAGroupOfWhichOnlyTheMachinesFilesAreLeft() throws IOException {
         foundAndWrite();
         first.propose(group, "+b", new byte[10]);
         cluster.awaitWords(group, List.of("a", "+b"));
@@ -244,7 +241,7 @@ final class FoundingTest {
         Directories.delete(DISK, second.groupDirectory(group));
         Directories.delete(DISK, raft.resolve("registry"));
         Directories.delete(DISK, raft.resolve(RaftHost.WAL_DIRECTORY));
-        Directories.delete(DISK, raft.resolve(witness));
+        Directories.delete(DISK, raft.resolve(SyncedEnds.NAME));
         second.start();
 
         assertThatThrownBy(() -> second.raft.found(group, cluster.peers(), second))
@@ -257,6 +254,19 @@ final class FoundingTest {
         foundAndWrite();
         crash(second);
         Directories.delete(DISK, second.home.resolve("raft/wal"));
+
+        second.start();
+
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.DISTRUSTED);
+    }
+
+    @Test
+    void shouldNotFoundAGroupAgainWhoseEmptyDirectoriesAreLostWithTheWriteAheadLog() throws IOException {
+        found(second);
+        crash(second);
+        Directories.delete(DISK, second.home.resolve("raft/wal"));
+        Directories.delete(DISK, second.groupDirectory(group));
+        Directories.delete(DISK, second.machineDirectory(group));
 
         second.start();
 

@@ -175,11 +175,13 @@ final class LogRecovery {
                 generation = Math.max(generation, name.generation());
             }
         }
-        for (SegmentName name : journal.keySet()) {
+        for (SegmentName name : List.copyOf(journal.keySet())) {
             // Even if it was deleted: the journal keeps its writes, so no later segment may get its name.
             generation = Math.max(generation, name.generation());
             if (isCreatedByJournal(name)) {
                 unused.putIfAbsent(name, new LogSegment(name, directory, files));
+            } else if (!files.exists(name.logFile(directory))) {
+                journal.remove(name); // its writes would give a lost file the right size
             }
         }
         for (LogSegment segment : unused.values()) {

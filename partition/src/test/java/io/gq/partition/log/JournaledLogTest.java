@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.io.StorageFile;
+import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.FileWrite;
 import io.gq.testing.Seeds;
 import java.io.IOException;
@@ -233,6 +234,19 @@ final class JournaledLogTest {
             harness.powerLoss();
             assertThat(harness.readAll(1000)).as("seed %d", seed).containsExactly(0L, 1L);
         }
+    }
+
+    @Test
+    void shouldNotFillALostSegmentWithTheJournalsLaterWrites() throws Exception {
+        LogHarness harness = withSegment();
+        harness.config = new LogConfig(1000, 1_000_000, 512, 0, true);
+        append(harness, 2);
+        harness.commit();
+        harness.checkpoint();
+        harness.log.close();
+        harness.files.delete(harness.logFiles().get(0));
+
+        assertThatThrownBy(() -> harness.open(journal)).isInstanceOf(DamagedReplicaException.class);
     }
 
     @Test

@@ -260,10 +260,10 @@ public final class SyncedEnds implements AutoCloseable {
         }
     }
 
-    /** Returns the groups whose own files have held entries. */
-    public synchronized List<GroupId> logs() {
+    /** Returns the groups whose own files have held that many entries. */
+    public synchronized List<GroupId> logs(long endIndexMin) {
         return slots.stream()
-                .filter(slot -> slot.kind() == EndSlot.Kind.LOG && slot.end() > 0)
+                .filter(slot -> slot.kind() == EndSlot.Kind.LOG && slot.end() >= endIndexMin)
                 .map(slot -> new GroupId(slot.id()))
                 .toList();
     }

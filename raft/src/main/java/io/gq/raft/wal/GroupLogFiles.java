@@ -532,9 +532,26 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
                             && !hasLoggedPayloads
                             && !unwrittenRoll
                             && endPosition <= CARRIED_BYTES_MAX
+                            && holdsOnlyMembers()
                             && carrier.offer(creationRecords(unregistered), this);
                 }
             }
+        }
+    }
+
+    /** If the write-ahead log is damaged, an operator can recover a group only from files. Without commands, its other members suffice. */
+    private synchronized boolean holdsOnlyMembers() {
+        try {
+            List<ByteBuffer> parts = Objects.requireNonNull(unwrittenEntries);
+            for (ByteBuffer entries : parts.subList(1, parts.size())) { // after the magic
+                if (!RaftLogFiles.decode(entries).stream()
+                        .allMatch(entry -> entry.getConfigurationEntry().getPeersCount() > 1)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -1,5 +1,7 @@
 package io.gq.raft.wal;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.FileWrite;
 import io.gq.raft.disk.VoteFile;
@@ -103,6 +105,9 @@ public final class LoggedGroup implements WriteAheadLog.Member, AutoCloseable {
 
     /** Does nothing if the records have been replayed or handed over. */
     synchronized void replay() throws IOException {
+        if (claimed) {
+            throw new BrokerException(ErrorCode.NOT_READY, "The replica is being opened or deleted.");
+        }
         if (records != null) {
             records.apply();
             discard();

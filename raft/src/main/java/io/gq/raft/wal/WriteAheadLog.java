@@ -173,6 +173,9 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Deletes the files of the earlier process, or keeps them for the groups that can open without a replay. */
     public void start() {
+        if (hasEarlierFiles()) {
+            reclaimOnceResumed();
+        }
         if (recovery.waiting().isEmpty()) {
             reclaim();
             return;
@@ -180,7 +183,6 @@ public final class WriteAheadLog implements AutoCloseable {
         try {
             setup.ends().sync();
             release(recovery.replayed());
-            reclaimOnceResumed();
         } catch (IOException e) {
             LOG.warn("cannot keep the write-ahead log of the last run cause={}", e.toString());
             reclaim();

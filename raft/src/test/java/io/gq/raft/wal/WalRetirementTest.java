@@ -1,7 +1,9 @@
 package io.gq.raft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.core.BrokerException;
 import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.replication.FileWrite;
@@ -13,13 +15,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a new group when the file with its creation is deleted. */
 final class WalRetirementTest {
@@ -28,7 +36,7 @@ final class WalRetirementTest {
     private static final RaftStorageMetadata VOTE = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("a"));
 
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private ManualScheduler scheduler = new ManualScheduler();
     private FaultyFiles disk = new FaultyFiles(1);
     private int featureLevel = Feature.LEVEL_KNOWN;
     private long fileBytes = 1 << 20;
@@ -64,8 +72,17 @@ final class WalRetirementTest {
     }
 
     private static ByteBuffer entry(long index) throws IOException {
-        return RaftLogFiles.encode(
-                List.of(LogEntryProto.newBuilder().setTerm(7).setIndex(index).build()));
+        return entry(index, members(2));
+    }
+
+    private static ByteBuffer entry(long index, LogEntryProto.Builder body) throws IOException {
+        return RaftLogFiles.encode(List.of(body.setTerm(7).setIndex(index).build()));
+    }
+
+    private static LogEntryProto.Builder members(int count) {
+        return LogEntryProto.newBuilder()
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addAllPeers(Collections.nCopies(count, RaftPeerProto.getDefaultInstance())));
     }
 
     private void runTasks() {
@@ -146,6 +163,57 @@ final class WalRetirementTest {
         passPeriod();
 
         assertThat(hasFiles(GROUP)).isTrue();
+        assertThat(disk.list(WAL)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldWriteTheFilesOfAGroupWithACommandOrASingleMember(boolean command) throws IOException {
+        LogEntryProto.Builder body = command
+                ? LogEntryProto.newBuilder().setStateMachineLogEntry(StateMachineLogEntryProto.getDefaultInstance())
+                : members(1);
+        var unused = create(open(), GROUP, List.of()).append(entry(1, body), 1, List.of());
+        runTasks();
+
+        passPeriod();
+
+        assertThat(hasFiles(GROUP)).isTrue();
+    }
+
+    @Test
+    void shouldRetireTheFileOfAnEarlierProcessOnceNoGroupIsOpening() throws Exception {
+        create(open(), GROUP, List.of());
+        disk.crash();
+        scheduler = new ManualScheduler();
+        WriteAheadLog wal = open();
+        wal.start();
+
+        try (LoggedGroup unused = wal.claim(GROUP).orElseThrow()) {
+            passPeriod();
+            passPeriod();
+            assertThatThrownBy(() -> wal.replayIfWaiting(GROUP)).isInstanceOf(BrokerException.class);
+            assertThat(hasFiles(GROUP)).isFalse();
+        }
+        passPeriod();
+
+        assertThat(disk.list(WAL)).isEmpty();
+        assertRecovers(1);
+    }
+
+    @Test
+    void shouldRetryDeletingTheFileOfAnEarlierProcess() throws Exception {
+        featureLevel = Feature.SYNC_WITNESSES.level() - 1;
+        create(open(), GROUP, List.of());
+        disk.crash();
+        scheduler = new ManualScheduler();
+        WriteAheadLog wal = open();
+        disk.powerOffAt(1);
+        wal.start();
+        disk.crash();
+        assertThat(disk.list(WAL)).hasSize(1);
+
+        passPeriod();
+
         assertThat(disk.list(WAL)).isEmpty();
     }
 
