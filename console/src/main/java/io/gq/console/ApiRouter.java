@@ -16,6 +16,7 @@ import io.gq.core.security.SecurityMode;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,10 @@ final class ApiRouter {
     private static final Logger LOG = LoggerFactory.getLogger(ApiRouter.class);
     private static final Pattern JSON_TYPE = Pattern.compile("(?i)application/(merge-patch\\+)?json\\s*(;.*)?");
     private static final int BODIES_BYTES_MAX = 32 << 20;
+
+    /** Slows down clients that ignore Retry-After. */
+    private static final long OVERLOAD_DELAY_MS = 1_000;
+
     private static final long EXPIRY_INTERVAL_MS = 10_000;
 
     private final Vertx vertx;
@@ -63,8 +69,19 @@ final class ApiRouter {
         this.routes = routes;
         this.env = env;
         this.authenticator = new HttpAuthenticator(env);
-        this.writes = new WriteAdmission(env.workers(), env.nanoTime());
+        this.writes = new WriteAdmission(behindEventLoop(vertx.getOrCreateContext(), env.workers()), env.nanoTime());
         vertx.setPeriodic(EXPIRY_INTERVAL_MS, timer -> authenticator.endExpiredSessions());
+    }
+
+    /** A backlog of writes then leaves the CPU to the event loop whenever that is behind, so health checks are still read. */
+    private static Executor behindEventLoop(Context loop, Executor workers) {
+        return task -> {
+            if (Context.isOnEventLoopThread()) {
+                workers.execute(task);
+            } else {
+                loop.runOnContext(none -> workers.execute(task));
+            }
+        };
     }
 
     SecurityMode mode() {
@@ -128,6 +145,10 @@ final class ApiRouter {
     private void accept(Routes.Route route, RoutingContext context) {
         HttpServerRequest request = context.request();
         AccessPolicy.checkWritable(settings, request, route);
+        if (writes.isFull() && RequestQuota.writes(route)) {
+            vertx.setTimer(OVERLOAD_DELAY_MS, timer -> Overloaded.reject(context.response()));
+            return;
+        }
         // Listed from its first API request on, which leaves out probes and scrapes.
         clients.computeIfAbsent(
                 request.connection(),

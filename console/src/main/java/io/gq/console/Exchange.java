@@ -307,6 +307,10 @@ final class Exchange implements Request {
     }
 
     static void reject(HttpServerResponse response, Problem problem) {
+        reject(response, problem, encode(problem));
+    }
+
+    static void reject(HttpServerResponse response, Problem problem, Buffer body) {
         if (problem.retriable() && !response.headers().contains("Retry-After")) {
             response.putHeader("Retry-After", "1");
         }
@@ -317,10 +321,10 @@ final class Exchange implements Request {
         }
         response.setStatusCode(problem.status())
                 .putHeader("Content-Type", "application/problem+json")
-                .end(encode(problem));
+                .end(body);
     }
 
-    private static Buffer encode(Object body) {
+    static Buffer encode(Object body) {
         return Buffer.buffer(Json.write(body)).appendString("\n");
     }
 }

@@ -19,7 +19,12 @@ import java.util.function.Supplier;
  * likely to still wait. Thread-safe.
  */
 public final class WriteAdmission {
-    static final int STARTING_MAX = 16;
+    static final int TURNS_MAX = 16;
+
+    /** Writes that start together share their wake-ups and syncs. */
+    static final int WRITES_PER_TURN = 8;
+
+    static final int FULL_BACKLOG = 256;
     static final Duration BACKLOG = Duration.ofSeconds(1);
     static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
@@ -28,7 +33,7 @@ public final class WriteAdmission {
     private final Executor workers;
     private final LongSupplier nanoTime;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private int starting;
+    private int turns;
 
     public WriteAdmission(Executor workers, LongSupplier nanoTime) {
         this.workers = workers;
@@ -49,16 +54,26 @@ public final class WriteAdmission {
         return result;
     }
 
+    /** Whether the backlog is both long and old. A caller that then rejects a write by itself saves most of its cost. */
+    public synchronized boolean isFull() {
+        return waiting.size() >= FULL_BACKLOG && hasWaited(waiting.getFirst(), BACKLOG, nanoTime.getAsLong());
+    }
+
+    public static ThrottledException overloaded() {
+        return new ThrottledException(
+                "The broker is overloaded. Send fewer requests, or more records in each.", BACKLOG);
+    }
+
     private synchronized boolean add(Waiting request) {
         waiting.add(request);
-        boolean free = starting < STARTING_MAX;
-        starting += free ? 1 : 0;
+        boolean free = turns < TURNS_MAX;
+        turns += free ? 1 : 0;
         return free;
     }
 
     private void schedule() {
         try {
-            workers.execute(this::startNext);
+            workers.execute(this::takeTurn);
         } catch (RejectedExecutionException e) { // the broker is stopping
             takeAll().forEach(request -> request.admitted().completeExceptionally(e));
         }
@@ -67,11 +82,21 @@ public final class WriteAdmission {
     private synchronized List<Waiting> takeAll() {
         List<Waiting> all = List.copyOf(waiting);
         waiting.clear();
-        starting--;
+        turns--;
         return all;
     }
 
-    private void startNext() {
+    private void takeTurn() {
+        int started = 0;
+        while (started < WRITES_PER_TURN && startNext()) {
+            started++;
+        }
+        if (continues()) {
+            schedule();
+        }
+    }
+
+    private boolean startNext() {
         List<Waiting> rejected = new ArrayList<>();
         Waiting next;
         synchronized (this) {
@@ -84,16 +109,13 @@ public final class WriteAdmission {
                     : waiting.pollFirst();
         }
         if (!rejected.isEmpty()) {
-            ThrottledException overloaded = new ThrottledException(
-                    "The broker is overloaded. Send fewer requests, or more records in each.", BACKLOG);
+            ThrottledException overloaded = overloaded();
             rejected.forEach(request -> request.admitted().completeExceptionally(overloaded));
         }
         if (next != null) {
             next.admitted().complete(null);
         }
-        if (continues()) {
-            schedule();
-        }
+        return next != null;
     }
 
     /** A client may close its connection right after sending, so that alone does not drop a write. */
@@ -108,7 +130,7 @@ public final class WriteAdmission {
 
     private synchronized boolean continues() {
         boolean needed = !waiting.isEmpty();
-        starting -= needed ? 0 : 1;
+        turns -= needed ? 0 : 1;
         return needed;
     }
 }

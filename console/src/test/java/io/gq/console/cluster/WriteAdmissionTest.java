@@ -38,7 +38,7 @@ final class WriteAdmissionTest {
     void shouldLetOtherWorkOvertakeABacklogThatItStartsInOrder() {
         List<CompletableFuture<Boolean>> writes =
                 IntStream.range(0, 1_000).mapToObj(i -> write(i, false)).toList();
-        workers.add(() -> assertThat(started).hasSize(WriteAdmission.STARTING_MAX));
+        workers.add(() -> assertThat(started).hasSize(WriteAdmission.TURNS_MAX * WriteAdmission.WRITES_PER_TURN));
 
         work();
 
@@ -56,6 +56,20 @@ final class WriteAdmissionTest {
         work();
 
         assertThat(started).containsExactly(3, 2, 1);
+    }
+
+    @Test
+    void shouldBeFullOnlyWhileTheBacklogIsBothLongAndOld() {
+        for (int i = 0; i < WriteAdmission.FULL_BACKLOG; i++) {
+            var unused = write(i, false);
+        }
+        assertThat(admission.isFull()).isFalse();
+
+        passMoreThan(WriteAdmission.BACKLOG);
+        assertThat(admission.isFull()).isTrue();
+
+        workers.remove().run();
+        assertThat(admission.isFull()).isFalse();
     }
 
     @Test
@@ -83,7 +97,7 @@ final class WriteAdmissionTest {
 
     @Test
     void shouldNotHoldBackOtherWritesForThoseThatWaitOrFail() {
-        for (int i = 0; i < 10 * WriteAdmission.STARTING_MAX; i++) {
+        for (int i = 0; i < 10 * WriteAdmission.TURNS_MAX; i++) {
             var unused = admission.run(() -> false, CompletableFuture::new);
             unused = admission.run(() -> false, () -> {
                 throw new IllegalStateException();
@@ -105,7 +119,7 @@ final class WriteAdmissionTest {
                 },
                 () -> nanos);
 
-        for (int i = 0; i <= WriteAdmission.STARTING_MAX; i++) {
+        for (int i = 0; i <= WriteAdmission.TURNS_MAX; i++) {
             assertThat(stopped.run(() -> false, () -> completedFuture(true))).isCompletedExceptionally();
         }
     }
