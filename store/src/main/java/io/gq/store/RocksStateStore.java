@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -325,7 +326,10 @@ public final class RocksStateStore implements StateStore {
         Lock lock = lockToWrite();
         try (WriteBatch changes = new WriteBatch()) {
             if (to != null) {
-                changes.deleteRange(from, to);
+                // Each deleted range takes a file of its own, and slows down all scans until it is compacted.
+                if (mayHaveRows(from, to)) {
+                    changes.deleteRange(from, to);
+                }
             } else { // the last group there can be: no key bounds its range
                 List<byte[]> keys = new ArrayList<>();
                 scan(group, new byte[0], (key, value) -> keys.add(key));
@@ -343,6 +347,16 @@ public final class RocksStateStore implements StateStore {
         } finally {
             lock.unlock();
         }
+    }
+
+    private boolean mayHaveRows(byte[] from, byte[] to) {
+        AtomicBoolean found = new AtomicBoolean();
+        try {
+            iterate(null, from, to, (key, value) -> found.getAndSet(true));
+        } catch (BrokerException e) {
+            return true; // deleting them is what repairs unreadable rows
+        }
+        return found.get();
     }
 
     private void put(Batch batch) throws IOException {
