@@ -246,6 +246,7 @@ public final class Broker implements AutoCloseable {
                 serving = readiness.check().passes();
                 doors.serving(serving);
                 if (serving) {
+                    runtime.threads().markReady();
                     ready.countDown();
                 }
             } finally {

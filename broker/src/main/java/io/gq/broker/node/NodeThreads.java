@@ -19,6 +19,9 @@ public interface NodeThreads extends AutoCloseable {
     /** Opens, closes and repairs partitions, a few at a time; a task may wait on disks. */
     Executor hosting();
 
+    /** Until this call, {@link #hosting} has the same priority as the serving of requests, which would otherwise prolong the start. */
+    default void markReady() {}
+
     /** Deletes partitions. Each has to wait up to a second for the threads of its Raft group: new partitions must not wait for that. */
     Executor deleting();
 

@@ -56,6 +56,7 @@ public final class RuntimeThreads implements NodeThreads {
     private final ExecutorService passwords;
     private final SystemIoThreads raftIo;
     private final RunQueueDelay loopDelay = new RunQueueDelay();
+    private volatile boolean ready;
 
     /**
      * @param cores processors to plan for
@@ -155,8 +156,17 @@ public final class RuntimeThreads implements NodeThreads {
     }
 
     @Override
-    public ExecutorService hosting() {
-        return hosting;
+    @SuppressWarnings("ThreadPriorityCheck")
+    public Executor hosting() {
+        return task -> hosting.execute(() -> {
+            Thread.currentThread().setPriority(ready ? Thread.NORM_PRIORITY : Thread.MAX_PRIORITY);
+            task.run();
+        });
+    }
+
+    @Override
+    public void markReady() {
+        ready = true;
     }
 
     @Override

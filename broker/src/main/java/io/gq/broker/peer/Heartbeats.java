@@ -36,12 +36,15 @@ public final class Heartbeats {
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
     private static final Duration AT_ONCE = Duration.ofMillis(2);
     /** After a failover a hundred leaders are ready within a second, so their announcements are batched: */
-    private static final Duration APART = Duration.ofMillis(25);
+    private static final Duration APART = Duration.ofMillis(10);
     /** so much further apart are beats for each group in them. */
     private static final Duration APART_PER_GROUP = Duration.ofNanos(500_000);
 
     /** Finding that a group has not changed is about this much cheaper than naming it. */
     private static final int GROUPS_COMPARED_PER_NAMED = 20;
+
+    /** Unlike the groups without a leader, a new leader is named only once, and clients are waiting for the next ones. */
+    private static final int NEW_LEADERS_PER_NAMED = 10;
 
     /**
      * What this broker says of itself, asked for at each beat.
@@ -201,7 +204,10 @@ public final class Heartbeats {
         for (NodeId other : others.get()) {
             if (peers.endpoint(other, "grpc").isPresent() && inFlight.add(other)) {
                 HeartbeatRequest request = request(other, common.clone(), sent);
-                named = Math.max(named, request.getLedCount() + now.leaderless().size());
+                named = Math.max(
+                        named,
+                        request.getLedCount() / NEW_LEADERS_PER_NAMED
+                                + now.leaderless().size());
                 send(other, request, sent);
             }
         }

@@ -209,7 +209,7 @@ class HeartbeatsTest {
 
         led.put(FIRST, 5L);
         heartbeats.beatSoon();
-        scheduler.advance(Duration.ofMillis(20));
+        scheduler.advance(Duration.ofMillis(5));
         led.put(SECOND, 5L);
         heartbeats.beatSoon();
         assertThat(leaders.leaderOf(FIRST)).isEmpty();
