@@ -142,6 +142,10 @@ final class GroupRegistry {
         return Optional.ofNullable(inMemory.get(group)).map(entry -> ByteBuffer.wrap(encode(entry)));
     }
 
+    int unstoredCount() {
+        return inMemory.size();
+    }
+
     boolean isStored(GroupId group) {
         return files.exists(file(group));
     }

@@ -429,6 +429,7 @@ public final class RaftHost implements GroupHost {
         // A replay in the background would create the files again.
         try (LoggedGroup unused = wal.claim(group).orElse(null)) {
             files.beginDelete(group);
+            hosted(group).ifPresent(hosted -> hosted.machine().markDeleting());
             close(group);
             if (groups.get(group).isPresent()) { // it failed, and another thread may still be writing its state
                 throw new BrokerException(ErrorCode.NOT_READY, "group " + group + " is still closing");
@@ -496,7 +497,7 @@ public final class RaftHost implements GroupHost {
     @Override
     public void close() {
         closing = true;
-        wal.beginStop();
+        wal.beginStop(files.registry().unstoredCount());
         groups.close();
         wal.close();
         closeEnds();

@@ -259,6 +259,10 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         }
     }
 
+    void markDeleting() {
+        Optional.ofNullable(logFiles).ifPresent(GroupLogFiles::markDeleting);
+    }
+
     /** Available once the group's gate has opened. */
     GroupLogFiles logFiles() {
         return Objects.requireNonNull(logFiles);

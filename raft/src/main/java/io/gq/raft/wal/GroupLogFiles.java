@@ -62,6 +62,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private volatile CompletableFuture<Void> voteStored = STORED;
     private volatile @Nullable IOException failure;
     private volatile boolean closed;
+    private volatile boolean deleting;
     private volatile boolean changing;
     private volatile boolean storingVote;
     private volatile long readableEndIndex;
@@ -69,6 +70,10 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private final Object writing = new Object();
     private final LogDirectory segments;
     private boolean voteUnsynced;
+
+    /** Whether the group has closed without writing its files. */
+    private boolean leftInLog;
+
     private long writtenEndIndex;
 
     // Guarded by the monitor: the end of the log, and what its files still lack.
@@ -512,6 +517,9 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         @Override
         public void sync() throws IOException {
             synchronized (writing) {
+                if (leftInLog) {
+                    throw new IOException("group " + group + " has closed without writing its files");
+                }
                 if (!closed || failure != null) {
                     GroupLogFiles.this.sync();
                     writeVote(); // if this fails, the old file is intact and the group can continue
@@ -524,19 +532,23 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         public boolean carry(WriteAheadLog.Carrier carrier) {
             synchronized (writing) {
                 synchronized (GroupLogFiles.this) {
-                    ByteBuffer unregistered = registration;
-                    return unregistered != null
-                            && !closed
-                            && failure == null
-                            && created.getNow(false)
-                            && !hasLoggedPayloads
-                            && !unwrittenRoll
-                            && endPosition <= CARRIED_BYTES_MAX
-                            && holdsOnlyMembers()
-                            && carrier.offer(creationRecords(unregistered), this);
+                    return (!closed || leftInLog)
+                            && isEmpty()
+                            && carrier.offer(creationRecords(Objects.requireNonNull(registration)), this);
                 }
             }
         }
+    }
+
+    /** Whether the group can do without files of its own. */
+    private synchronized boolean isEmpty() {
+        return registration != null
+                && failure == null
+                && created.getNow(false)
+                && !hasLoggedPayloads
+                && !unwrittenRoll
+                && endPosition <= CARRIED_BYTES_MAX
+                && holdsOnlyMembers();
     }
 
     /** If the write-ahead log is damaged, an operator can recover a group only from files. Without commands, its other members suffice. */
@@ -581,10 +593,16 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         }
     }
 
+    /** The group's deletion is durable, so {@link #close} need not write anything. */
+    public void markDeleting() {
+        deleting = true;
+    }
+
     /** Syncs and closes the files. If that fails, the write-ahead log keeps the group's records until the group is reopened. */
     public void close() {
         synchronized (writing) {
             if (markClosed()) {
+                leftInLog = !deleting && wal.keepsEmptyGroups() && isEmpty();
                 closeFiles();
                 releaseRecords();
             }
@@ -601,7 +619,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private void closeFiles() {
         try {
             try {
-                if (failure == null) {
+                if (failure == null && !leftInLog && !deleting) {
                     finish();
                 }
             } finally {
@@ -619,7 +637,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             return;
         }
         try {
-            if (!wal.isStopping()) {
+            if (!wal.isStopping() || deleting) {
                 wal.release(group);
             }
         } catch (IOException e) {

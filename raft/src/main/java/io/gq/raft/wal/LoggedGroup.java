@@ -40,6 +40,10 @@ public final class LoggedGroup implements WriteAheadLog.Member, AutoCloseable {
         return claimed;
     }
 
+    synchronized boolean isWaiting() {
+        return records != null;
+    }
+
     /** Ends the claim. */
     @Override
     public synchronized void close() {

@@ -17,14 +17,14 @@ import org.slf4j.LoggerFactory;
  * replayed immediately.
  *
  * @param replayed the groups whose files are complete
- * @param failed the groups whose files could not be written
+ * @param unrestored the groups whose files may lack logged records, and that no open member can repair. Others are added as they fail
  */
 record WalRecovery(
         List<WalPart> parts,
         boolean corrupt,
         Map<GroupId, LoggedGroup> waiting,
         Set<GroupId> replayed,
-        Set<GroupId> failed) {
+        Set<GroupId> unrestored) {
 
     private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
 

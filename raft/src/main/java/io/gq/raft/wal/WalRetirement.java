@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Makes the groups independent of one file of the write-ahead log. An empty group copies its few records to the next file, which saves
@@ -39,9 +41,15 @@ final class WalRetirement implements WriteAheadLog.Carrier {
         this.budgetBytes = setup.ends().isEnabled() ? setup.fileBytes() / (full ? BUSY_DIVISOR : QUIET_DIVISOR) : 0;
     }
 
-    void run() throws IOException {
+    /**
+     * Returns false if it has paused. Another instance continues with the remaining groups.
+     *
+     * @param pause asked before each group's sync, by any thread
+     */
+    boolean run(BooleanSupplier pause) throws IOException {
         Map<GroupId, Member> members = new LinkedHashMap<>(part.members);
         List<GroupId> syncing = new ArrayList<>();
+        members.values().removeIf(Member.SYNCED::equals);
         members.forEach((group, member) -> {
             if (budgetBytes <= 0 || !member.carry(this)) {
                 syncing.add(group);
@@ -51,10 +59,16 @@ final class WalRetirement implements WriteAheadLog.Carrier {
             }
         });
         awaitCopies(members, syncing);
+        AtomicBoolean paused = new AtomicBoolean();
         Parallel.forEach(syncing, setup.background(), group -> {
-            members.get(group).sync();
-            covered(group, members.get(group));
+            if (pause.getAsBoolean()) {
+                paused.set(true);
+            } else {
+                members.get(group).sync();
+                covered(group, members.get(group));
+            }
         });
+        return !paused.get();
     }
 
     @Override

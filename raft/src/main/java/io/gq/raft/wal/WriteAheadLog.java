@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The log is optional. If it is disabled or fails, groups sync their own files, so a failure here fences none of them.
  * </ul>
  *
- * <p>Thread-safe. Lock order: a group's files, then {@code writing}, then {@code queue}. {@code reclaiming} comes before all of them.
+ * <p>Thread-safe. Lock order: a group's files, then {@code writing}, then {@code queue}. The {@link WalReclaimer} comes before all of them.
  */
 public final class WriteAheadLog implements AutoCloseable {
     /**
@@ -116,6 +116,9 @@ public final class WriteAheadLog implements AutoCloseable {
     /** The filler reveals the loss of small blocks. For one that enlarged the file, the recorded length has to become durable. */
     static final Duration LENGTH_SYNC_DELAY = Duration.ofSeconds(1);
 
+    /** Each takes eight syncs, so thousands would outlast the time that a broker has to stop. */
+    static final int NEW_GROUPS_WRITTEN_AT_STOP_MAX = 500;
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Setup setup;
@@ -123,15 +126,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private final List<WalPart> parts;
     private final WalRecovery recovery;
 
-    /** Whether a group has opened with the records of an earlier process since the last look at the files' age. */
-    private final AtomicBoolean resuming = new AtomicBoolean();
-
-    /** Groups whose own files may lack logged records, and that no open {@link Member} can repair. */
-    private final Set<GroupId> unrestored;
-
-    private final Object reclaiming = new Object();
-    private final AtomicBoolean reclaimScheduled = new AtomicBoolean();
-    private boolean missingFilesForgotten;
+    private final WalReclaimer reclaimer;
 
     private final Deque<Pending> queue = new ArrayDeque<>();
     private boolean writeScheduled; // guarded by queue
@@ -149,6 +144,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private long retryAtNanos;
     private boolean closed;
     private volatile boolean stopping;
+    private volatile boolean keepsEmptyGroups;
     private final AtomicBoolean lengthSyncScheduled = new AtomicBoolean();
 
     private WriteAheadLog(Setup setup) throws IOException {
@@ -158,7 +154,7 @@ public final class WriteAheadLog implements AutoCloseable {
         this.retryAtNanos = setup.nanoClock().getAsLong();
         this.recovery = WalRecovery.run(setup, evidence);
         this.parts = new CopyOnWriteArrayList<>(recovery.parts());
-        this.unrestored = recovery.failed();
+        this.reclaimer = new WalReclaimer(this, setup, evidence, parts, recovery);
         this.lastSequence =
                 parts.isEmpty() ? 0 : parts.get(parts.size() - 1).file.sequence();
     }
@@ -173,9 +169,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Deletes the files of the earlier process, or keeps them for the groups that can open without a replay. */
     public void start() {
-        if (hasEarlierFiles()) {
-            reclaimOnceResumed();
-        }
+        reclaimer.runOnceResumed();
         if (recovery.waiting().isEmpty()) {
             reclaim();
             return;
@@ -189,26 +183,11 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    private void reclaimOnceResumed() {
-        setup.scheduler().after(FILE_AGE_MAX, () -> {
-            if (!stopping && hasEarlierFiles()) {
-                if (!resuming.getAndSet(false)) {
-                    reclaimSoon();
-                }
-                reclaimOnceResumed();
-            }
-        });
-    }
-
-    private boolean hasEarlierFiles() {
-        return recovery.parts().stream().anyMatch(parts::contains);
-    }
-
     /** Returns the records that a closed group can open with, instead of calling {@link #restore}. The caller must close the result. */
     public Optional<LoggedGroup> claim(GroupId group) {
         Optional<LoggedGroup> claimed =
                 Optional.ofNullable(recovery.waiting().get(group)).filter(LoggedGroup::claim);
-        claimed.ifPresent(unused -> resuming.set(true));
+        claimed.ifPresent(unused -> reclaimer.resumed());
         return claimed;
     }
 
@@ -366,17 +345,22 @@ public final class WriteAheadLog implements AutoCloseable {
             }
             List<WalRecord> records = new ArrayList<>(block.size());
             boolean createsGroup = false;
+            boolean votes = false;
             for (Pending pending : block) {
                 // Before the write, because a write that fails may still reach the disk.
                 part.members.put(pending.first().group(), pending.member());
                 records.addAll(pending.records());
                 createsGroup |= pending.first().kind() == WalRecord.Kind.CREATE;
+                votes |= pending.first().kind() == WalRecord.Kind.VOTE;
                 hasOnlyCopies &= pending.copy();
             }
             if (createsGroup) {
                 setup.creations().syncDirectories();
             }
             long start = setup.nanoClock().getAsLong();
+            if (votes) {
+                reclaimer.voted(start);
+            }
             boolean first = !part.file.hasBlocks();
             boolean preallocated = part.file.append(records, blocks::take);
             speed.record(setup.nanoClock().getAsLong() - start);
@@ -427,7 +411,7 @@ public final class WriteAheadLog implements AutoCloseable {
         }
         if (!releases && parts.size() >= FILES_MAX) {
             retryAtNanos = now + RETRY_NANOS;
-            reclaimSoon();
+            reclaimer.runSoon();
             return null;
         }
         setup.files().createDirectories(setup.directory());
@@ -462,8 +446,8 @@ public final class WriteAheadLog implements AutoCloseable {
             } else {
                 extensions++;
                 expireAfter(FILE_AGE_MAX);
-                if (expiresSoon || !hasEarlierFiles()) {
-                    reclaimSoon();
+                if (expiresSoon || !reclaimer.hasEarlierFiles()) {
+                    reclaimer.runSoon();
                 }
             }
         }
@@ -472,7 +456,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private void seal() {
         expiry.cancel();
         active = null;
-        reclaimSoon();
+        reclaimer.runSoon();
     }
 
     /**
@@ -507,9 +491,20 @@ public final class WriteAheadLog implements AutoCloseable {
         parts.forEach(part -> groups.forEach(part.members::remove));
     }
 
-    /** All groups are about to close. They need no release, because their files no longer change and {@link #close} deletes the log. */
-    public void beginStop() {
+    /**
+     * All groups are about to close. They need no release, because their files no longer change and {@link #close} deletes their records.
+     *
+     * @param unregistered the number of groups without files
+     */
+    public void beginStop(int unregistered) {
+        keepsEmptyGroups =
+                unregistered > NEW_GROUPS_WRITTEN_AT_STOP_MAX && setup.ends().isEnabled();
         stopping = true;
+    }
+
+    /** Whether the groups that are {@linkplain Member#carry carried} stay in this log while the broker is down. */
+    boolean keepsEmptyGroups() {
+        return keepsEmptyGroups;
     }
 
     boolean isStopping() {
@@ -524,31 +519,19 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** The group has closed without syncing its files, so its records are kept for {@link #restore}. */
     void abandon(GroupId group) {
-        unrestored.add(group);
+        recovery.unrestored().add(group);
     }
 
     /** Whether the group's files are incomplete until {@link #restore} succeeds. */
     public boolean awaitsRestore(GroupId group) {
-        return unrestored.contains(group);
+        return recovery.unrestored().contains(group);
     }
 
     /** Makes the files of a closed group complete and independent of this log. Must precede opening or rewriting them. */
     public void restore(GroupId group) throws IOException {
         replayIfWaiting(group);
-        if (unrestored.contains(group)) {
-            WalReplay replay = new WalReplay(setup, group);
-            synchronized (reclaiming) {
-                for (WalPart part : parts) {
-                    if (!part.equals(active)) {
-                        readGroup(part.file, group, replay);
-                    } else {
-                        synchronized (writing) { // only for the file that can change, because it delays all groups
-                            readGroup(part.file, group, replay);
-                        }
-                    }
-                }
-            }
-            replay.apply();
+        if (recovery.unrestored().contains(group)) {
+            reclaimer.read(group).apply();
         }
         forget(group);
     }
@@ -556,7 +539,7 @@ public final class WriteAheadLog implements AutoCloseable {
     /** As {@link #restore}, for only reading the files, so it writes nothing unless they are incomplete. */
     public void restoreIfAbandoned(GroupId group) throws IOException {
         replayIfWaiting(group);
-        if (unrestored.contains(group)) {
+        if (recovery.unrestored().contains(group)) {
             restore(group);
         }
     }
@@ -567,16 +550,6 @@ public final class WriteAheadLog implements AutoCloseable {
         if (logged != null) {
             logged.replay();
         }
-    }
-
-    private static void readGroup(WalFile file, GroupId group, WalReplay replay) throws IOException {
-        WalFile.Content content = file.read();
-        if (content.damage().isPresent()) {
-            throw new IOException(content.damage().get() + "; restart the broker to rebuild its replicas");
-        }
-        content.records().stream()
-                .filter(record -> record.group().equals(group))
-                .forEach(replay::add);
     }
 
     /** Drops the records of a closed group whose files are no longer needed, and soon deletes the file that may contain them. */
@@ -592,97 +565,52 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private void forget(GroupId group) throws IOException {
         Optional.ofNullable(recovery.waiting().remove(group)).ifPresent(LoggedGroup::discard);
-        if (unrestored.remove(group)) {
+        if (recovery.unrestored().remove(group)) {
             parts.forEach(part -> part.members.replace(group, Member.SYNCED));
-            reclaimSoon();
+            reclaimer.runSoon();
         }
         release(group);
     }
 
-    private void reclaimSoon() {
-        if (reclaimScheduled.compareAndSet(false, true)) {
-            try {
-                setup.background().execute(() -> {
-                    reclaimScheduled.set(false);
-                    reclaim();
-                });
-            } catch (RejectedExecutionException e) {
-                reclaimScheduled.set(false); // the process is stopping
-            }
+    /** As {@link WalReclaimer#run}. */
+    void reclaim() {
+        reclaimer.run();
+    }
+
+    boolean isActive(WalPart part) {
+        return part.equals(active);
+    }
+
+    /** Runs the action while no block is being written. */
+    void betweenBlocks(GroupLogFiles.Change action) throws IOException {
+        synchronized (writing) {
+            action.run();
         }
     }
 
-    /** Deletes the files that are no longer written, up to the first one that a group still depends on. */
-    public void reclaim() {
-        synchronized (reclaiming) {
-            if (isCorrupt() && !missingFilesForgotten) {
-                forgetMissingFiles();
-            }
-            for (WalPart part : parts) {
-                if (part.equals(active) || !delete(part)) {
-                    return;
-                }
-            }
-        }
-    }
-
-    private void forgetMissingFiles() {
-        try {
-            synchronized (writing) {
-                evidence.forgetAllBut(files(0));
-            }
-            missingFilesForgotten = true;
-        } catch (IOException e) {
-            LOG.warn("cannot reset the record of the write-ahead log's files cause={}", e.toString());
-        }
-    }
-
-    private List<WalFile> files(int skipped) {
-        return parts.stream().skip(skipped).map(part -> part.file).toList();
-    }
-
-    private boolean isNeededToRestore(WalPart part) {
-        return unrestored.stream().anyMatch(part.members::containsKey);
-    }
-
-    private boolean delete(WalPart part) {
-        try {
-            if (isNeededToRestore(part)) {
-                return false;
-            }
-            List<WalPart> sealed =
-                    parts.stream().filter(other -> !other.equals(active)).toList();
-            new WalRetirement(this, setup, part, sealed).run();
-            setup.ends().setWalFile(part.file.id(), 0);
-            setup.ends().sync();
-            synchronized (writing) {
-                evidence.unmarkExcept(files(1));
-            }
-            part.file.delete();
-            parts.remove(0);
-            return true;
-        } catch (IOException e) {
-            LOG.warn("keeping a file of the write-ahead log file={} cause={}", part.file.path(), e.toString());
-            return false;
-        }
-    }
-
-    /** Call it after closing the groups. It leaves no files behind unless a group failed to sync. */
+    /** Call it after closing the groups. It leaves no files behind unless a group failed to sync, or it {@link #keepsEmptyGroups}. */
     @Override
     public void close() {
-        synchronized (writing) {
-            closed = true;
-            stopping = true;
-            expiry.cancel();
-            active = null;
+        stopping = true;
+        endFile(!keepsEmptyGroups);
+        if (!keepsEmptyGroups || recovery.waiting().values().stream().noneMatch(LoggedGroup::isWaiting)) {
+            reclaim();
         }
-        reclaim();
+        endFile(true);
         for (WalPart part : parts) {
             try {
                 part.file.close();
             } catch (IOException e) {
                 LOG.warn("cannot close the write-ahead log file={}", part.file.path(), e);
             }
+        }
+    }
+
+    private void endFile(boolean last) {
+        synchronized (writing) {
+            closed = last;
+            expiry.cancel();
+            active = null;
         }
     }
 }

@@ -14,10 +14,12 @@ import io.gq.testing.ManualScheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -39,6 +41,7 @@ final class WalRetirementTest {
     private ManualScheduler scheduler = new ManualScheduler();
     private FaultyFiles disk = new FaultyFiles(1);
     private int featureLevel = Feature.LEVEL_KNOWN;
+    private long nanos;
     private long fileBytes = 1 << 20;
 
     private WriteAheadLog open() throws IOException {
@@ -51,7 +54,7 @@ final class WalRetirementTest {
                 SyncedEnds.read(disk, Path.of("/"), Feature.LEVEL_FIRST, () -> featureLevel),
                 () -> featureLevel,
                 fileBytes,
-                () -> 0,
+                () -> nanos,
                 scheduler,
                 tasks::add,
                 tasks::add,
@@ -92,7 +95,12 @@ final class WalRetirementTest {
     }
 
     private void passPeriod() {
-        scheduler.advance(WriteAheadLog.FILE_AGE_MAX);
+        pass(WriteAheadLog.FILE_AGE_MAX);
+    }
+
+    private void pass(Duration time) {
+        nanos += time.toNanos();
+        scheduler.advance(time);
         runTasks();
     }
 
@@ -214,6 +222,72 @@ final class WalRetirementTest {
 
         passPeriod();
 
+        assertThat(disk.list(WAL)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 100})
+    void shouldPauseItsSyncsForElectionsButNotForever(int votes) throws IOException {
+        GroupLogFiles files = create(open(), GROUP, List.of(new FileWrite("0.log", 0, ByteBuffer.allocate(1))));
+        Duration step = WalReclaimer.ELECTION_PAUSE.dividedBy(2);
+        pass(WriteAheadLog.FILE_AGE_MAX.minus(step));
+
+        int steps = 0;
+        for (; !hasFiles(GROUP) && steps < 100; steps++) {
+            if (steps < votes) {
+                files.persist(RaftStorageMetadata.valueOf(10 + steps, RaftPeerId.valueOf("a")));
+                runTasks();
+            }
+            pass(step);
+        }
+
+        assertThat(steps).isEqualTo(1 + 2 * Math.min(votes / 2, WalReclaimer.ELECTION_PAUSES_MAX));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldLeaveEmptyGroupsInTheLogAtAStopOnlyIfThereAreMany(boolean many) throws Exception {
+        WriteAheadLog wal = open();
+        GroupLogFiles empty = create(wal, GROUP, List.of());
+        GroupId other = new GroupId(new UUID(2, 2));
+        GroupLogFiles written = create(wal, other, List.of(new FileWrite("0.log", 0, ByteBuffer.allocate(1))));
+
+        wal.beginStop(WriteAheadLog.NEW_GROUPS_WRITTEN_AT_STOP_MAX + (many ? 1 : 0));
+        empty.close();
+        written.close();
+        wal.close();
+
+        assertThat(hasFiles(GROUP)).isEqualTo(!many);
+        assertThat(hasFiles(other)).isTrue();
+        SyncedEnds ends = SyncedEnds.read(disk, Path.of("/"), featureLevel, () -> featureLevel);
+        assertThat(WriteAheadLog.verify(disk, WAL, ends).created()).isEqualTo(many ? Set.of(GROUP) : Set.of());
+        assertRecovers(1);
+    }
+
+    @Test
+    void shouldKeepTheOldFileIfTheCopyAtAStopFails() throws Exception {
+        WriteAheadLog wal = open();
+        GroupLogFiles files = create(wal, GROUP, List.of());
+        wal.beginStop(Integer.MAX_VALUE);
+        files.close();
+        disk.failWrite(path -> path.startsWith(WAL), 1);
+
+        wal.close();
+
+        assertRecovers(1);
+    }
+
+    @Test
+    void shouldWriteNoFilesForAGroupThatIsDeleted() throws IOException {
+        WriteAheadLog wal = open();
+        GroupLogFiles files = create(wal, GROUP, List.of());
+
+        files.markDeleting();
+        files.close();
+        wal.discard(GROUP);
+        pass(WriteAheadLog.ERASE_DELAY);
+
+        assertThat(hasFiles(GROUP)).isFalse();
         assertThat(disk.list(WAL)).isEmpty();
     }
 
