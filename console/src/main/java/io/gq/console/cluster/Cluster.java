@@ -100,7 +100,7 @@ public final class Cluster {
         return define(new Call<>(name, false, argument, result, function));
     }
 
-    /** Defines a write that an overloaded broker may delay or reject when it is forwarded. */
+    /** Defines a write that an overloaded broker may reject when it is forwarded. It must be the only write of its request. */
     public <Q, R> Call<Q, R> defineAppend(
             String name,
             Class<Q> argument,
