@@ -129,7 +129,9 @@ final class NodeLiveness {
                         cluster.openMeshChannels()),
                 verdict -> {
                     driver.changed(verdict);
-                    if (verdict.alive() && verdict.silentNanos() > LONG_SILENCE_NANOS) {
+                    if (!verdict.alive()) {
+                        host.rafts().forEach(GroupHost::expectElections);
+                    } else if (verdict.silentNanos() > LONG_SILENCE_NANOS) {
                         reconnect(verdict.node());
                     }
                 },

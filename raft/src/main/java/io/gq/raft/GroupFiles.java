@@ -217,10 +217,14 @@ final class GroupFiles {
         }
     }
 
-    /** Deletes all files of the group, which is closed, and forgets it. */
+    /** Deletes all files of the group, which is closed. */
     void delete(GroupId group, StateMachineFactory factory) throws IOException {
         Directories.delete(disk, directory(group));
         factory.delete(group);
+    }
+
+    /** Ends a deletion. The write-ahead log must hold nothing of the group, or a replay could create it again. */
+    void forget(GroupId group) throws IOException {
         ends.removeLog(group);
         registry.remove(group);
     }

@@ -41,6 +41,9 @@ public interface GroupHost extends AutoCloseable {
      */
     void judgeBrokersBy(Function<NodeId, BrokerHealth> health);
 
+    /** A broker has died, so work in the background should wait. Must not block. */
+    default void expectElections() {}
+
     /** The node is there again after a silence: connections over which it owes answers are made anew. */
     void reconnect(NodeId to);
 

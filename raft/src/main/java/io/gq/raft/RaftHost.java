@@ -223,6 +223,11 @@ public final class RaftHost implements GroupHost {
     }
 
     @Override
+    public void expectElections() {
+        wal.expectVotes();
+    }
+
+    @Override
     public void reconnect(NodeId to) {
         transport().reconnect(to);
     }
@@ -426,7 +431,7 @@ public final class RaftHost implements GroupHost {
 
     @Override
     public void delete(GroupId group, StateMachineFactory factory) {
-        // A replay in the background would create the files again.
+        // A replay in the background would race with the deletion.
         try (LoggedGroup unused = wal.claim(group).orElse(null)) {
             files.beginDelete(group);
             hosted(group).ifPresent(hosted -> hosted.machine().markDeleting());
@@ -436,6 +441,7 @@ public final class RaftHost implements GroupHost {
             }
             files.delete(group, factory);
             wal.discard(group);
+            files.forget(group);
             LOG.info("group deleted group={}", group);
         } catch (IOException e) {
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "group: " + group + ": " + e.getMessage(), e);

@@ -13,12 +13,14 @@ import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.SyncedEnds;
 import io.gq.testing.SyncCount;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -390,6 +392,28 @@ final class FoundingTest {
 
         second.start();
 
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.NONE);
+    }
+
+    /** A replay would create it again, without the entries that had bypassed the log. */
+    @Test
+    void shouldRememberADeletionUntilTheWriteAheadLogHasReleasedTheGroup() throws IOException {
+        foundAndWrite();
+        crash(second);
+        AtomicBoolean failing = new AtomicBoolean();
+        second.files = new SyncCount(DISK, path -> path.toString().endsWith(".wal"), () -> {
+            if (failing.get()) {
+                throw new UncheckedIOException(new IOException("sync failed"));
+            }
+        });
+        second.start();
+        failing.set(true);
+
+        assertThatThrownBy(() -> second.raft.delete(group, second)).isInstanceOf(BrokerException.class);
+
+        assertThat(second.raft.known()).contains(group);
+        failing.set(false);
+        second.raft.delete(group, second);
         assertThat(second.raft.presence(group)).isEqualTo(Presence.NONE);
     }
 

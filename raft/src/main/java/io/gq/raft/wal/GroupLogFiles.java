@@ -602,7 +602,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     public void close() {
         synchronized (writing) {
             if (markClosed()) {
-                leftInLog = !deleting && wal.keepsEmptyGroups() && isEmpty();
+                leftInLog = !deleting && isEmpty() && wal.keepWhileDown(group);
                 closeFiles();
                 releaseRecords();
             }
@@ -637,7 +637,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             return;
         }
         try {
-            if (!wal.isStopping() || deleting) {
+            if (!wal.isStopping() && !deleting) {
                 wal.release(group);
             }
         } catch (IOException e) {

@@ -32,6 +32,7 @@ final class WalReclaimer {
     private final AtomicBoolean resuming = new AtomicBoolean();
 
     private volatile long votedAtNanos;
+    private volatile boolean closed;
     private boolean evidenceOfDamage;
     private int pauses;
 
@@ -51,6 +52,7 @@ final class WalReclaimer {
         this.votedAtNanos = setup.nanoClock().getAsLong() - ELECTION_PAUSE.toNanos();
     }
 
+    /** A vote is being logged, or soon will be. */
     void voted(long nanos) {
         votedAtNanos = nanos;
     }
@@ -61,6 +63,12 @@ final class WalReclaimer {
 
     boolean hasEarlierFiles() {
         return earlier.stream().anyMatch(parts::contains);
+    }
+
+    /** Whether another file may be started. The small ones of earlier processes count together. */
+    boolean hasRoom() {
+        List<WalPart> kept = earlier.stream().filter(parts::contains).toList();
+        return parts.size() - kept.size() + WalRecovery.fullFiles(kept, setup.fileBytes()) < WriteAheadLog.FILES_MAX;
     }
 
     /** Deletes the files of an earlier process once no group has opened with their records for a whole period. */
@@ -91,14 +99,20 @@ final class WalReclaimer {
 
     /** Deletes the files that are no longer written, up to the first one that a group still depends on. */
     synchronized void run() {
-        if (evidenceOfDamage) {
+        if (evidenceOfDamage && !closed) {
             forgetMissingFiles();
         }
         for (WalPart part : parts) {
-            if (wal.isActive(part) || !delete(part)) {
+            if (closed || wal.isActive(part) || !delete(part)) {
                 return;
             }
         }
+    }
+
+    /** Ends a deletion in progress, and returns once it no longer writes. */
+    void close() {
+        closed = true;
+        run();
     }
 
     private void forgetMissingFiles() {
@@ -122,9 +136,11 @@ final class WalReclaimer {
             List<WalPart> sealed =
                     parts.stream().filter(other -> !wal.isActive(other)).toList();
             boolean mayPause = pauses < ELECTION_PAUSES_MAX && part.file.endPosition() < setup.fileBytes();
-            if (!new WalRetirement(wal, setup, part, sealed).run(() -> mayPause && yieldsToElections())) {
+            if (!new WalRetirement(wal, setup, part, sealed).run(() -> closed || (mayPause && yieldsToElections()))) {
                 pauses++;
-                setup.scheduler().after(ELECTION_PAUSE, this::runSoon);
+                if (!wal.isStopping()) {
+                    setup.scheduler().after(ELECTION_PAUSE, this::runSoon);
+                }
                 return false;
             }
             setup.ends().setWalFile(part.file.id(), 0);
@@ -143,7 +159,7 @@ final class WalReclaimer {
     private boolean yieldsToElections() {
         return setup.nanoClock().getAsLong() - votedAtNanos < ELECTION_PAUSE.toNanos()
                 && !wal.isStopping()
-                && parts.size() < WriteAheadLog.FILES_MAX;
+                && hasRoom();
     }
 
     /** Returns a group's records in all files, none of which is deleted meanwhile. */

@@ -28,6 +28,15 @@ record WalRecovery(
 
     private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
 
+    /** Each start adds a file, even if the process dies again before it has retired any. */
+    private static final int KEPT_FILES_MAX = 8;
+
+    /** Returns how many files these would fill. */
+    static int fullFiles(List<WalPart> parts, long fileBytes) {
+        long bytes = parts.stream().mapToLong(part -> part.file.endPosition()).sum();
+        return (int) Math.min(parts.size(), (bytes + fileBytes - 1) / fileBytes);
+    }
+
     static WalRecovery run(WriteAheadLog.Setup setup, WalEvidence evidence) throws IOException {
         List<WalPart> parts = new ArrayList<>();
         Map<GroupId, WalReplay> groups = new HashMap<>();
@@ -46,7 +55,9 @@ record WalRecovery(
                 LOG.error("the write-ahead log is damaged, so no replica in it is trusted damage=\"{}\"", what));
 
         // This process needs room for a file of its own.
-        boolean keeps = damage.isEmpty() && parts.size() < WriteAheadLog.FILES_MAX;
+        boolean keeps = damage.isEmpty()
+                && parts.size() <= KEPT_FILES_MAX
+                && fullFiles(parts, setup.fileBytes()) < WriteAheadLog.FILES_MAX;
         Map<GroupId, LoggedGroup> waiting = new ConcurrentHashMap<>();
         Set<GroupId> replayed = ConcurrentHashMap.newKeySet();
         Set<GroupId> failed = ConcurrentHashMap.newKeySet();

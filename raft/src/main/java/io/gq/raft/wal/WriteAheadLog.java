@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -145,6 +146,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private boolean closed;
     private volatile boolean stopping;
     private volatile boolean keepsEmptyGroups;
+    private final Set<GroupId> kept = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean lengthSyncScheduled = new AtomicBoolean();
 
     private WriteAheadLog(Setup setup) throws IOException {
@@ -409,7 +411,7 @@ public final class WriteAheadLog implements AutoCloseable {
         if (!releases && now - retryAtNanos < 0) {
             return null;
         }
-        if (!releases && parts.size() >= FILES_MAX) {
+        if (!releases && !reclaimer.hasRoom()) {
             retryAtNanos = now + RETRY_NANOS;
             reclaimer.runSoon();
             return null;
@@ -440,7 +442,7 @@ public final class WriteAheadLog implements AutoCloseable {
                 return;
             }
             int ages = hasOnlyCopies ? IDLE_AGES : part.members.size() / GROUPS_PER_AGE;
-            boolean due = expiresSoon ? parts.size() < FILES_MAX : parts.size() == 1 && extensions >= ages;
+            boolean due = expiresSoon ? reclaimer.hasRoom() : parts.size() == 1 && extensions >= ages;
             if (due) {
                 seal();
             } else {
@@ -502,9 +504,9 @@ public final class WriteAheadLog implements AutoCloseable {
         stopping = true;
     }
 
-    /** Whether the groups that are {@linkplain Member#carry carried} stay in this log while the broker is down. */
-    boolean keepsEmptyGroups() {
-        return keepsEmptyGroups;
+    /** Returns whether a closing group that can be {@linkplain Member#carry carried} stays in this log while the broker is down. */
+    boolean keepWhileDown(GroupId group) {
+        return keepsEmptyGroups && kept.add(group);
     }
 
     boolean isStopping() {
@@ -529,6 +531,9 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Makes the files of a closed group complete and independent of this log. Must precede opening or rewriting them. */
     public void restore(GroupId group) throws IOException {
+        if (kept.contains(group)) {
+            throw new IOException("the broker is stopping");
+        }
         replayIfWaiting(group);
         if (recovery.unrestored().contains(group)) {
             reclaimer.read(group).apply();
@@ -572,6 +577,11 @@ public final class WriteAheadLog implements AutoCloseable {
         release(group);
     }
 
+    /** Pauses the syncs in the background before the first vote is logged. */
+    public void expectVotes() {
+        reclaimer.voted(setup.nanoClock().getAsLong());
+    }
+
     /** As {@link WalReclaimer#run}. */
     void reclaim() {
         reclaimer.run();
@@ -588,7 +598,7 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Call it after closing the groups. It leaves no files behind unless a group failed to sync, or it {@link #keepsEmptyGroups}. */
+    /** Call it after closing the groups. It leaves no files behind unless a group failed to sync, or it {@linkplain #keepWhileDown keeps} some. */
     @Override
     public void close() {
         stopping = true;
@@ -596,6 +606,7 @@ public final class WriteAheadLog implements AutoCloseable {
         if (!keepsEmptyGroups || recovery.waiting().values().stream().noneMatch(LoggedGroup::isWaiting)) {
             reclaim();
         }
+        reclaimer.close();
         endFile(true);
         for (WalPart part : parts) {
             try {

@@ -209,6 +209,23 @@ final class WalRetirementTest {
     }
 
     @Test
+    void shouldKeepTheSmallFilesOfProcessesThatDiedInQuickSuccession() throws Exception {
+        create(open(), GROUP, List.of());
+        for (int run = 1; run <= WriteAheadLog.FILES_MAX + 1; run++) {
+            disk.crash();
+            nanos++;
+            WriteAheadLog wal = open();
+            wal.start();
+            create(wal, new GroupId(new UUID(2, run)), List.of());
+
+            assertThat(disk.list(WAL)).hasSize(run + 1);
+        }
+
+        assertThat(hasFiles(GROUP)).isFalse();
+        assertRecovers(1);
+    }
+
+    @Test
     void shouldRetryDeletingTheFileOfAnEarlierProcess() throws Exception {
         featureLevel = Feature.SYNC_WITNESSES.level() - 1;
         create(open(), GROUP, List.of());
@@ -270,6 +287,8 @@ final class WalRetirementTest {
         GroupLogFiles files = create(wal, GROUP, List.of());
         wal.beginStop(Integer.MAX_VALUE);
         files.close();
+        assertThatThrownBy(() -> wal.restore(GROUP), "which would release its records")
+                .isInstanceOf(IOException.class);
         disk.failWrite(path -> path.startsWith(WAL), 1);
 
         wal.close();
