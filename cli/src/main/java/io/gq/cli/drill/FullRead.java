@@ -20,7 +20,7 @@ final class FullRead {
 
     static void of(Supplier<GqClient> clients, String topic, DrillTarget.Sink sink) throws DrillFailure {
         try (GqClient client = clients.get();
-                Consumer consumer = client.consumer().build()) {
+                Consumer consumer = client.consumer().blockMax(TIMEOUT).build()) {
             List<TopicPartition> partitions = consumer.partitionsOf(topic);
             Map<TopicPartition, Long> left = new HashMap<>(consumer.endOffsets(partitions, ReadLevel.LINEARIZABLE));
             left.values().removeIf(end -> end == 0);

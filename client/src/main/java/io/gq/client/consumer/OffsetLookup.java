@@ -23,6 +23,7 @@ import io.gq.proto.v1.ListedOffset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,10 +118,8 @@ final class OffsetLookup {
             }
         }
         underWay = 1; // the round must not end while its requests are being sent
-        byNode.forEach((node, partitions) -> RequestSlices.of(partitions).forEach(slice -> {
-            underWay++;
-            ask(node, slice);
-        }));
+        byNode.forEach(
+                (node, partitions) -> ask(node, RequestSlices.of(partitions).iterator()));
         requestEnded();
     }
 
@@ -135,7 +134,10 @@ final class OffsetLookup {
                 .orElse(0);
     }
 
-    private void ask(int node, List<TopicPartition> partitions) {
+    /** One slice at a time, or a slow broker would let all of them time out together, in every round. */
+    private void ask(int node, Iterator<List<TopicPartition>> slices) {
+        List<TopicPartition> partitions = slices.next();
+        underWay++;
         BrokerAddress address = runtime.metadata().view().address(node).orElse(null);
         if (address == null) {
             answered(
@@ -158,11 +160,15 @@ final class OffsetLookup {
                                 BrokerGrpc.getListOffsetsMethod(),
                                 request.build(),
                                 runtime.config().requestTimeout())),
-                (answer, failure) -> runtime.loop()
-                        .execute(() -> answered(
-                                partitions,
-                                answer,
-                                failure == null ? null : Errors.fromCall("list offsets at " + address, failure))));
+                (answer, failure) -> runtime.loop().execute(() -> {
+                    if (failure == null && slices.hasNext() && now() - deadlineNanos < 0) {
+                        ask(node, slices);
+                    }
+                    answered(
+                            partitions,
+                            answer,
+                            failure == null ? null : Errors.fromCall("list offsets at " + address, failure));
+                }));
     }
 
     private ListOffsetsPartition query(TopicPartition tp) {

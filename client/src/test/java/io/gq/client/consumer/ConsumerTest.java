@@ -88,6 +88,25 @@ class ConsumerTest {
     }
 
     @Test
+    void shouldAskASlowBrokerForOneSliceOfOffsetsAtATime() {
+        cluster.createTopic("wide", 3_300);
+
+        try (Consumer patient = client.consumer().build();
+                Consumer consumer =
+                        client.consumer().blockMax(Duration.ofMillis(500)).build()) {
+            List<TopicPartition> all = patient.partitionsOf("wide");
+            cluster.broker(1).freeze();
+
+            assertThatThrownBy(() -> consumer.endOffsets(all, ReadLevel.LEADER)).isInstanceOf(GqException.class);
+
+            assertThat(cluster.broker(1).calls().stream().filter(call -> call.endsWith("ListOffsets")))
+                    .hasSizeLessThan(2);
+        } finally {
+            cluster.broker(1).unfreeze();
+        }
+    }
+
+    @Test
     void shouldGoWhereItIsToldTo() {
         produce(T0, Compression.NONE, 0, 20);
         try (Consumer consumer = client.consumer().start(OffsetReset.LATEST).build()) {

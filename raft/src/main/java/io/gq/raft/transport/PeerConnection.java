@@ -84,6 +84,8 @@ final class PeerConnection extends FrameReader {
 
     private record Request(long call, Async answer) {}
 
+    private boolean failed;
+
     /**
      * @param slow whether this broker or that of a peer lacks CPU
      * @param onOver told, on the event loop, when it has ended and all that came has been handed to the server
@@ -380,7 +382,13 @@ final class PeerConnection extends FrameReader {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        LOG.info("raft connection ended remote={} cause={}", context.channel().remoteAddress(), root.toString());
+        if (!failed) { // each response that was waiting to be written fails too
+            failed = true;
+            LOG.info(
+                    "raft connection ended remote={} cause={}",
+                    context.channel().remoteAddress(),
+                    root.toString());
+        }
         context.close();
     }
 }
