@@ -3,6 +3,7 @@ package io.gq.broker.host;
 import io.gq.core.GroupId;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Whether a disk takes nothing: one call to it is outstanding, logs wait for it, and of those that did at the last look none got further,
@@ -20,6 +21,10 @@ final class DiskStall {
     private long lookedAt;
     private long since;
     private long slowAt;
+    private boolean skipped;
+
+    /** For how long the logs were not read although the call was outstanding. It counts once they turn out to be stuck. */
+    private long unobservedNanos;
 
     /** @param look how often it is meant to be looked at */
     DiskStall(Duration look, Duration limit, long nowNanos) {
@@ -31,20 +36,22 @@ final class DiskStall {
     }
 
     /**
-     * @param waiting logs that wait for the disk, each with a number that changes when it gets on
+     * @param logs those that wait for the disk, each with a number that changes when it gets on. With thousands of logs, reading
+     *     them is costly, so it is done only for a call that has lasted since the previous look
      * @param callNanos how long the oldest call to the disk has been outstanding
      */
-    void look(Map<GroupId, Long> waiting, long callNanos, long now) {
+    void look(Supplier<Map<GroupId, Long>> logs, long callNanos, long now) {
+        // With a short limit, another broker could report a shared disk before this one has found it slow.
+        boolean skips = callNanos < lookNanos && limitNanos > SLOW_LOOKS * lookNanos;
+        Map<GroupId, Long> waiting = skips ? Map.of() : logs.get();
         boolean selfPaused =
                 now - lookedAt > 2 * lookNanos; // what nobody could write meanwhile says nothing of the disk
         boolean stuck = !seen.isEmpty()
                 && callNanos >= now - lookedAt
                 && seen.entrySet().stream().allMatch(log -> log.getValue().equals(waiting.get(log.getKey())));
-        if (!stuck || selfPaused) {
-            since = now;
-        } else if (callNanos < now - since) {
-            since = now - callNanos;
-        }
+        since = stuck && !selfPaused ? now - Math.min(callNanos, now - since + unobservedNanos) : now;
+        unobservedNanos = skipped && !selfPaused ? now - lookedAt : 0;
+        skipped = skips;
         if (stuck) {
             slowAt = now;
         }

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -70,8 +69,7 @@ public final class OwnDisk implements Mesh.OwnDisk {
     }
 
     private void look() {
-        OptionalLong callNanos = calls.longestNanos();
-        disk.look(callNanos.isPresent() ? logs.get() : Map.of(), callNanos.orElse(0), nanoClock.getAsLong());
+        disk.look(logs, calls.longestNanos().orElse(0), nanoClock.getAsLong());
         if (disk.stalled() && !said) {
             said = true;
             disks.execute(() -> LOG.warn("disk writes are stalled, transferring leadership until they resume"));

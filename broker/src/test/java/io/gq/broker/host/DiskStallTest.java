@@ -1,6 +1,7 @@
 package io.gq.broker.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.gq.core.GroupId;
 import java.time.Duration;
@@ -101,13 +102,26 @@ final class DiskStallTest {
         }
     }
 
+    @Test
+    void shouldReadTheLogsOnlyForALongCallAndLoseNoTimeByThat() {
+        nowMs += 250;
+        disk.look(() -> fail("the logs were read"), Duration.ofMillis(100).toNanos(), nanos());
+
+        for (int callMs = 350; callMs < 1_100; callMs += 250) {
+            look(250, Map.of(A, 5L), Duration.ofMillis(callMs));
+            assertThat(disk.stalled()).isFalse();
+        }
+        look(250, Map.of(A, 5L), Duration.ofMillis(1_100));
+        assertThat(disk.stalled()).isTrue();
+    }
+
     private void look(long afterMs, Map<GroupId, Long> waiting) {
         look(afterMs, waiting, Duration.ofMinutes(1));
     }
 
     private void look(long afterMs, Map<GroupId, Long> waiting, Duration oldestCall) {
         nowMs += afterMs;
-        disk.look(waiting, oldestCall.toNanos(), nanos());
+        disk.look(() -> waiting, oldestCall.toNanos(), nanos());
     }
 
     private long nanos() {
