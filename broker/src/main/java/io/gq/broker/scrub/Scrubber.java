@@ -41,6 +41,10 @@ public final class Scrubber {
     private static final int STRETCHES_PER_SECOND = 10;
     private static final long STRETCH_BYTES_MIN = 4 << 10;
     private static final long STRETCH_BYTES_MAX = 1 << 20;
+
+    /** Opening and syncing a replica's files costs about as much as reading this many bytes, however few records it has. */
+    private static final long OPENING_BYTES = 64 << 10;
+
     private static final Duration PAUSE_MIN = Duration.ofMillis(1);
 
     private ScrubConfig config;
@@ -176,7 +180,8 @@ public final class Scrubber {
             later(pause(stretchBytes()), this::stretch);
             return;
         }
-        if (scrub == null) {
+        boolean opens = scrub == null;
+        if (opens) {
             target = left.poll();
             if (target == null) {
                 endRound();
@@ -184,7 +189,9 @@ public final class Scrubber {
             }
         }
         long bytes = read(target);
-        later(pause(bytes), this::stretch);
+        later(
+                pause(opens && bytes > 0 ? Math.max(bytes, Math.min(OPENING_BYTES, stretchBytes())) : bytes),
+                this::stretch);
     }
 
     /** Returns where to continue. All replicas share the store, so rebuilding one of them would not repair it. */

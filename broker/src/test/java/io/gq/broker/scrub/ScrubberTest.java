@@ -74,6 +74,18 @@ class ScrubberTest {
     }
 
     @Test
+    void shouldNotRushThroughManySmallReplicas() throws Exception {
+        for (int i = 0; i < 30; i++) {
+            replica(1);
+        }
+        scrubber(Duration.ofSeconds(30)).start();
+
+        time.advance(Duration.ofSeconds(31));
+
+        assertThat(counts.bytes).isBetween((long) ENTRY_BYTES, 12L * (ENTRY_BYTES + 64));
+    }
+
+    @Test
     void shouldHaveOnlyTheDamagedReplicaRebuiltAndGoOn() throws Exception {
         Replica sound = replica(20);
         Replica rotten = replica(20);
