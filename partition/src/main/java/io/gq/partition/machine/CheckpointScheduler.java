@@ -29,6 +29,8 @@ public final class CheckpointScheduler {
     private static final long REPLAY_WRITES_PER_PARTITION = 2_000;
     /** The entries that the whole broker applies again after a crash. */
     static final long REPLAY_ENTRIES = 30_000;
+    /** Or this many for each partition, if that is more. Otherwise each of thousands would take a checkpoint after a few records. */
+    static final long REPLAY_ENTRIES_PER_PARTITION = 30;
 
     /** These share a flush of the store, and none of them can be closed until all have synced their segments. */
     private static final int PARTITIONS_PER_FLUSH_MAX = 32;
@@ -137,9 +139,9 @@ public final class CheckpointScheduler {
             loads.put(
                     partition, new Load(rows.changedBytes(), rows.unsavedWrites(), partition.entriesSinceCheckpoint()));
         }
-        long writesMax = writesMax();
+        int count = partitions.size();
         return loads.entrySet().stream()
-                .sorted(Comparator.comparingDouble(load -> -share(load.getValue(), writesMax)))
+                .sorted(Comparator.comparingDouble(load -> -share(load.getValue(), count)))
                 .toList();
     }
 
@@ -155,19 +157,17 @@ public final class CheckpointScheduler {
         return new Load(memory.changedBytes(), memory.unsavedWrites(), unsavedEntries.get());
     }
 
-    private long writesMax() {
-        return REPLAY_WRITES + REPLAY_WRITES_PER_PARTITION * partitions.size();
-    }
-
     private double share(Load load) {
-        return share(load, writesMax());
+        return share(load, partitions.size());
     }
 
     /** Returns 1 at the broker's threshold for checkpoints, which for memory is half of the limit. */
-    private double share(Load load, long writesMax) {
+    private double share(Load load, int count) {
+        long writesMax = REPLAY_WRITES + REPLAY_WRITES_PER_PARTITION * count;
+        long entriesMax = Math.max(REPLAY_ENTRIES, REPLAY_ENTRIES_PER_PARTITION * count);
         return Math.max(
                 2.0 * load.bytes() / memory.changedBytesMax(),
-                Math.max((double) load.writes() / writesMax, (double) load.entries() / REPLAY_ENTRIES));
+                Math.max((double) load.writes() / writesMax, (double) load.entries() / entriesMax));
     }
 
     /** What a checkpoint would store, or a crash would repeat. */
