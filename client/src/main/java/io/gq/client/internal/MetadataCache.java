@@ -40,6 +40,11 @@ public final class MetadataCache {
     private static final Duration PAUSE_MAX = Duration.ofMillis(100);
     /** Where brokers tell of new leaders anyway: many clients that lost one at once would keep the others busy. */
     private static final Duration TOLD_PAUSE = Duration.ofMillis(500);
+    /** A response costs in proportion to its partitions, so the two delays above are repeated for each this many, up to a limit. */
+    private static final int PARTITIONS_PER_DELAY = 2_000;
+
+    private static final int DELAYS_MAX = 6;
+
     /** How long a topic may take to appear: at a broker before 0.5.0, or for a client that starts while it is being created. */
     private static final Duration UNKNOWN_TOPIC_GRACE = Duration.ofMillis(400);
 
@@ -209,13 +214,21 @@ public final class MetadataCache {
             return;
         }
         hurried = hurry;
-        long pause = hurry ? backoff.nextNanos() : TOLD_PAUSE.toNanos();
+        long pause = hurry ? backoff.nextNanos() : scaled(TOLD_PAUSE).toNanos();
         long wait = lastStart + pause - nanoTime.getAsLong();
         if (wait <= 0) {
             refresh();
         } else {
             scheduled = loop.after(Duration.ofNanos(wait), this::refresh);
         }
+    }
+
+    private Duration scaled(Duration delay) {
+        int partitions = 0;
+        for (TopicView topic : view.topics().values()) {
+            partitions += topic.partitions().size();
+        }
+        return Duration.ofNanos(delay.toNanos() * Math.min(DELAYS_MAX, 1 + partitions / PARTITIONS_PER_DELAY));
     }
 
     /** Takes over what a refusal told of the leader, at once. From any thread. */
@@ -317,7 +330,7 @@ public final class MetadataCache {
                                     request,
                                     config.requestTimeout())),
                     (answer, failure) -> loop.execute(() -> answered(address, answer, failure)));
-            loop.after(HEDGE, this::askNext);
+            loop.after(scaled(HEDGE), this::askNext);
         }
 
         private void answered(BrokerAddress address, @Nullable MetadataResponse answer, @Nullable Throwable failure) {
