@@ -329,8 +329,8 @@ raft:
   # Adding a replica is aborted if it makes no progress for this long.
   catch_up_timeout: 30s
   # Number of entries between a partition's checkpoints, which allow the Raft log to be trimmed. After a crash, the
-  # broker replays the entries since the last checkpoints, which it keeps at about 30,000 for all partitions together.
-  # On a broker with more than 200 replicas, this and
+  # broker replays the entries since the last checkpoints, which it keeps at about 30,000 for all partitions together,
+  # or 30 for each if that is more. On a broker with more than 200 replicas, this and
   # log_entries_kept shrink in proportion, to an eighth at most, because every entry in a Raft log takes heap.
   snapshot_entries: 2000
   # Number of entries retained before the checkpoint for lagging followers. A follower that is further behind receives a
@@ -488,7 +488,8 @@ logging:
 
 # Graceful shutdown on SIGTERM.
 shutdown:
-  # Time limit for the whole shutdown. Anything still running is then aborted.
+  # Time limit for the whole shutdown. Requests that are still running are then aborted. After two thirds of it, replicas
+  # close without syncing their own files, and the next start takes their latest records from the write-ahead log.
   timeout: 30s
   # The part of that time allowed for transferring leadership to other brokers.
   transfer_timeout: 10s

@@ -18,6 +18,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.Version;
 import io.gq.core.security.Authorizer;
 import io.gq.core.service.HealthView;
+import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.Endpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -242,8 +243,7 @@ public final class Broker implements AutoCloseable {
             }
             boolean serving = false;
             try {
-                state.catchUp().ask();
-                serving = readiness.check().passes();
+                serving = readiness.poll().passes();
                 doors.serving(serving);
                 if (serving) {
                     runtime.threads().markReady();
@@ -301,14 +301,27 @@ public final class Broker implements AutoCloseable {
             return;
         }
         LOG.info("stopping node={}", runtime.node());
+        Scheduler.Cancellable hurry =
+                runtime.scheduler().after(config.shutdown().syncTimeout(), this::hurryStop);
         try {
             stopServing();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             release();
+            hurry.cancel();
         }
         LOG.info("stopped node={}", runtime.node());
+    }
+
+    private void hurryStop() {
+        NodeStorage disk = storage;
+        NodeHost host = disk == null ? null : disk.host();
+        if (host != null) {
+            LOG.info(
+                    "shutdown.timeout is near, the remaining replicas keep their latest records in the write-ahead log");
+            host.hurryStop();
+        }
     }
 
     private void stopServing() throws InterruptedException {

@@ -44,6 +44,9 @@ public interface GroupHost extends AutoCloseable {
     /** A broker has died, so work in the background should wait. Must not block. */
     default void expectElections() {}
 
+    /** The stop is running out of time, so the groups that are still open leave their latest records in the write-ahead log. Must not block. */
+    default void hurryStop() {}
+
     /** The node is there again after a silence: connections over which it owes answers are made anew. */
     void reconnect(NodeId to);
 

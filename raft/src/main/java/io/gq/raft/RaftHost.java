@@ -501,6 +501,13 @@ public final class RaftHost implements GroupHost {
     }
 
     @Override
+    public void hurryStop() {
+        if (wal.keepAll()) {
+            groups.all().forEach(group -> group.machine().leaveJournaled());
+        }
+    }
+
+    @Override
     public void close() {
         closing = true;
         wal.beginStop(files.registry().unstoredCount());

@@ -259,6 +259,10 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         }
     }
 
+    void leaveJournaled() {
+        Optional.ofNullable(machine.payloads()).ifPresent(PayloadStore::leaveJournaled);
+    }
+
     void markDeleting() {
         Optional.ofNullable(logFiles).ifPresent(GroupLogFiles::markDeleting);
     }

@@ -60,7 +60,7 @@ public final class StoredGroups {
         return all;
     }
 
-    /** Returns the number of records in the write-ahead log. A clean stop leaves only those of empty replicas. */
+    /** Returns the number of records in the write-ahead log. A clean stop with enough time leaves only those of empty replicas. */
     public int walRecords() throws IOException, DamagedReplicaException {
         return backlog().records();
     }

@@ -22,4 +22,9 @@ public record ShutdownConfig(Duration timeout, Duration transferTimeout) {
                         "at most shutdown.timeout: " + Durations.format(timeout))
                 .done();
     }
+
+    /** Until then, closing replicas sync their files. The rest of the time suffices to close thousands without. */
+    public Duration syncTimeout() {
+        return timeout.multipliedBy(2).dividedBy(3);
+    }
 }

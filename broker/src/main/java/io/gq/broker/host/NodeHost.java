@@ -366,6 +366,11 @@ public final class NodeHost implements AutoCloseable {
         close(store);
     }
 
+    /** As {@link GroupHost#hurryStop}. */
+    public void hurryStop() {
+        partitionRafts.values().forEach(GroupHost::hurryStop);
+    }
+
     private static void close(StateStore store) {
         try {
             store.close();

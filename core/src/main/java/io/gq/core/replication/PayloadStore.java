@@ -65,6 +65,9 @@ public interface PayloadStore {
      */
     default void syncJournaled() throws IOException {}
 
+    /** The caller keeps its journal, so closing the machine need not sync. {@link #syncJournaled} then fails after that. Must not block. */
+    default void leaveJournaled() {}
+
     /** The Raft log no longer holds entries below {@code index}: payload trimmed from the partition may go from the disk. */
     void purged(long index);
 }

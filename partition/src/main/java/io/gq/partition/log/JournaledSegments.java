@@ -12,6 +12,7 @@ final class JournaledSegments {
 
     private final Set<LogSegment> segments = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean writeDue = new AtomicBoolean();
+    private volatile boolean skipsLastSync;
     private @Nullable IOException failure;
 
     /**
@@ -47,5 +48,17 @@ final class JournaledSegments {
             failure = e instanceof IOException io ? io : new IOException(e);
             throw failure;
         }
+    }
+
+    void skipLastSync() {
+        skipsLastSync = true;
+    }
+
+    /** Must precede closing the segments, whose syncs then do nothing. */
+    synchronized void close() throws IOException {
+        if (skipsLastSync && failure == null) {
+            failure = new IOException("the log has closed without syncing them");
+        }
+        sync();
     }
 }

@@ -208,6 +208,11 @@ public final class SegmentedLog implements Closeable {
         }
     }
 
+    /** As {@link io.gq.core.replication.PayloadStore#leaveJournaled}. */
+    public void leaveJournaled() {
+        journaled.skipLastSync();
+    }
+
     /** The segment holds a payload that is durable only in the journal. */
     void journaled(LogSegment segment) {
         if (journaled.add(segment)) {
@@ -485,7 +490,7 @@ public final class SegmentedLog implements Closeable {
         }
         queue.finish(); // tells what waits that it is too late
         try {
-            journaled.sync();
+            journaled.close();
         } catch (IOException e) {
             LOG.debug("journaled payloads stay in the journal directory={}", directory, e);
         }

@@ -83,6 +83,11 @@ final class PartitionPayloads implements PayloadStore {
     }
 
     @Override
+    public void leaveJournaled() {
+        log.leaveJournaled();
+    }
+
+    @Override
     public void purged(long index) {
         log.disposal().purged(index);
     }

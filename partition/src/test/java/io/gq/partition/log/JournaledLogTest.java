@@ -44,6 +44,22 @@ final class JournaledLogTest {
     }
 
     @Test
+    void shouldCloseWithoutTouchingTheDiskIfTheJournalIsKept() throws Exception {
+        LogHarness harness = withSegment();
+        append(harness, 2);
+        harness.commit();
+        long before = harness.faulty.operations();
+
+        harness.log.leaveJournaled();
+        harness.log.close();
+
+        assertThat(harness.faulty.operations()).isEqualTo(before);
+        assertThatThrownBy(harness.log::syncJournaled).isInstanceOf(IOException.class);
+        losePower(harness);
+        assertThat(harness.readAll(1000)).containsExactly(0L, 1L);
+    }
+
+    @Test
     void shouldReopenWithoutChangingTheDisk() throws Exception {
         LogHarness harness = withSegment();
         append(harness, 2);

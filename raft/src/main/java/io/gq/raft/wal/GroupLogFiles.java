@@ -602,7 +602,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     public void close() {
         synchronized (writing) {
             if (markClosed()) {
-                leftInLog = !deleting && isEmpty() && wal.keepWhileDown(group);
+                leftInLog = !deleting && wal.keepWhileDown(group, isEmpty());
                 closeFiles();
                 releaseRecords();
             }

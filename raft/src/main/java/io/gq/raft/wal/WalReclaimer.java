@@ -109,9 +109,14 @@ final class WalReclaimer {
         }
     }
 
-    /** Ends a deletion in progress, and returns once it no longer writes. */
-    void close() {
+    /** Ends a deletion in progress without waiting for it, and starts no other. */
+    void stop() {
         closed = true;
+    }
+
+    /** As {@link #stop}, but returns only once nothing writes. */
+    void close() {
+        stop();
         run();
     }
 

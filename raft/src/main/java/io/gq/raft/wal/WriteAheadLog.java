@@ -146,6 +146,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private boolean closed;
     private volatile boolean stopping;
     private volatile boolean keepsEmptyGroups;
+    private volatile boolean keepsAllGroups;
     private final Set<GroupId> kept = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean lengthSyncScheduled = new AtomicBoolean();
 
@@ -504,9 +505,33 @@ public final class WriteAheadLog implements AutoCloseable {
         stopping = true;
     }
 
-    /** Returns whether a closing group that can be {@linkplain Member#carry carried} stays in this log while the broker is down. */
-    boolean keepWhileDown(GroupId group) {
-        return keepsEmptyGroups && kept.add(group);
+    /**
+     * The process has no time left to sync the groups' files. From now on no file is deleted, and groups close as if the process had died.
+     * Does not block.
+     *
+     * @return false if this log is disabled, so that the groups must still sync
+     */
+    public boolean keepAll() {
+        if (!isEnabled()) {
+            return false;
+        }
+        stopping = true;
+        reclaimer.stop();
+        keepsAllGroups = true;
+        return true;
+    }
+
+    /**
+     * Returns whether a closing group leaves its records in this log instead of syncing its files.
+     *
+     * @param empty whether it can be {@linkplain Member#carry carried}
+     */
+    boolean keepWhileDown(GroupId group, boolean empty) {
+        boolean keeps = keepsAllGroups || (keepsEmptyGroups && empty);
+        if (keeps) {
+            kept.add(group);
+        }
+        return keeps;
     }
 
     boolean isStopping() {
@@ -544,7 +569,7 @@ public final class WriteAheadLog implements AutoCloseable {
     /** As {@link #restore}, for only reading the files, so it writes nothing unless they are incomplete. */
     public void restoreIfAbandoned(GroupId group) throws IOException {
         replayIfWaiting(group);
-        if (recovery.unrestored().contains(group)) {
+        if (recovery.unrestored().contains(group) || kept.contains(group)) {
             restore(group);
         }
     }

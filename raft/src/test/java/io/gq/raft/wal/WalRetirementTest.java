@@ -282,6 +282,27 @@ final class WalRetirementTest {
     }
 
     @Test
+    void shouldWriteNothingMoreOnceAStopIsHurried() throws Exception {
+        WriteAheadLog wal = open();
+        List<FileWrite> payloads = List.of(new FileWrite("0.log", 0, ByteBuffer.allocate(1)));
+        GroupId other = new GroupId(new UUID(2, 2));
+        GroupLogFiles early = create(wal, other, payloads);
+        GroupLogFiles late = create(wal, GROUP, payloads);
+        wal.beginStop(2);
+        early.close();
+
+        assertThat(wal.keepAll()).isTrue();
+        long before = disk.operations();
+        late.close();
+        passPeriod();
+        wal.close();
+
+        assertThat(disk.operations()).isEqualTo(before);
+        assertThat(hasFiles(other)).isTrue();
+        assertRecovers(1);
+    }
+
+    @Test
     void shouldKeepTheOldFileIfTheCopyAtAStopFails() throws Exception {
         WriteAheadLog wal = open();
         GroupLogFiles files = create(wal, GROUP, List.of());

@@ -7,6 +7,7 @@ import io.gq.broker.config.BrokerFlags;
 import io.gq.broker.config.ConfigLoader;
 import io.gq.simulation.machine.Machines;
 import io.gq.simulation.machine.SimulatedDisk;
+import io.gq.simulation.world.Draw;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,11 @@ final class ClusterSettings {
         choices.put("scrub.interval", List.of(30 * slowdown + "s", "7d"));
         choices.put("balance.delay", List.of("1s", "10s"));
         choices.put("moves.concurrent_max", List.of("1", "4"));
+        choices.put("shutdown.timeout", List.of("1s", "30s")); // in a second, some replicas close without a sync
         choices.forEach((key, values) -> shared.add(key + "=" + values.get(random.nextInt(values.size()))));
+        if (shared.contains("shutdown.timeout=1s")) {
+            shared.add("shutdown.transfer_timeout=" + Draw.between(random, 500, 700) + "ms");
+        }
         // Beacons and heartbeats are most of an idle cluster's events, so most seeds send them less often than by
         // default.
         if (random.nextInt(4) > 0) {

@@ -165,6 +165,9 @@ final class LedgerServer implements Machine.Program, StateMachineFactory, Payloa
         RaftHost running = host;
         host = null;
         if (running != null) {
+            if (Draw.oneIn(cluster.world.random(), 3)) {
+                running.hurryStop();
+            }
             running.close();
         }
     }
