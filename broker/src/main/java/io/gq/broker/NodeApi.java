@@ -66,7 +66,7 @@ final class NodeApi implements AutoCloseable {
                         metrics.total("gq_fetch_bytes"),
                         metrics.total("gq_queue_deliveries"),
                         metrics.total("gq_refused"),
-                        state.hosted().storedBytes()));
+                        state.hosted().storedBytesLately()));
         runtime.scheduler().every(RateHistory.TICK, history::tick);
         state.flows().add(() -> TopicFlows.read(state.images().image(), state.hosted()));
         // Reading thousands of partitions must not delay the scheduler's timers.

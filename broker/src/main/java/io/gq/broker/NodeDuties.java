@@ -10,6 +10,7 @@ import io.gq.broker.host.Duties;
 import io.gq.broker.host.FullDiskHandover;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.IdDuty;
+import io.gq.broker.host.MisplacedLeaders;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.PreferredLeaderMover;
 import io.gq.broker.host.RetentionTask;
@@ -88,7 +89,8 @@ final class NodeDuties {
         moves = new MoveDuty(runtime, state, hosting.members, hosting::proposeMove, leaders::isRunning, diskFull);
         preferredLeaders = new PreferredLeaderMover(
                 config.balance(),
-                () -> leaders.misplaced(services.replicas()),
+                new MisplacedLeaders(
+                        runtime.node(), state.images(), state.leaders(), state.hosted(), services.replicas()),
                 node -> leaders.takesOverWithRoom(node)
                         && leaders.mesh().alive().contains(node),
                 scheduler,

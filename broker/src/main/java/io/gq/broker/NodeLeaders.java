@@ -1,14 +1,10 @@
 package io.gq.broker;
 
-import io.gq.broker.host.HostedMisplacedLeader;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.LeaderHandover;
-import io.gq.broker.host.PreferredLeaderMover;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.peer.Mesh;
-import io.gq.broker.peer.ReplicaClient;
-import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
 import io.gq.raft.GroupReplica;
@@ -73,22 +69,5 @@ record NodeLeaders(BrokerRuntime runtime, NodeState state, Mesh mesh) {
                 .filter(g -> g.leadership().role() == Leadership.Role.LEADER)
                 .ifPresent(led::add);
         return led;
-    }
-
-    /** The partitions whose preferred leader is another broker. */
-    List<PreferredLeaderMover.MisplacedLeader> misplaced(ReplicaClient replicas) {
-        ClusterImage image = state.images().image();
-        List<PreferredLeaderMover.MisplacedLeader> misplaced = new ArrayList<>();
-        for (HostedPartition partition : state.hosted().all()) {
-            if (partition.leadsReady()) {
-                image.group(partition.id())
-                        .filter(found -> found.partition().assignment().step().isEmpty())
-                        .map(found -> found.partition().preferredLeader())
-                        .filter(preferred -> !preferred.equals(runtime.node()))
-                        .ifPresent(
-                                preferred -> misplaced.add(new HostedMisplacedLeader(partition, preferred, replicas)));
-            }
-        }
-        return misplaced;
     }
 }

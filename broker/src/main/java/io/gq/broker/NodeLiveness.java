@@ -2,7 +2,7 @@ package io.gq.broker;
 
 import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.FirstElections;
-import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.HostedClaims;
 import io.gq.broker.host.HostedVoters;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.OwnDisk;
@@ -14,15 +14,11 @@ import io.gq.broker.peer.ElectionDriver;
 import io.gq.broker.peer.Heartbeats;
 import io.gq.broker.peer.Mesh;
 import io.gq.core.Feature;
-import io.gq.core.GroupId;
 import io.gq.core.NodeId;
-import io.gq.core.replication.Leadership;
 import io.gq.core.time.ClockAgreement;
 import io.gq.proto.v1.HeartbeatRequest;
 import io.gq.raft.GroupHost;
-import io.gq.raft.GroupReplica;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -65,6 +61,8 @@ final class NodeLiveness {
                 cluster.membership().clusterId(),
                 runtime.clock().millis(),
                 () -> heartbeat(utilization),
+                new HostedClaims(state.hosted(), state.member()),
+                state.followerReads()::report,
                 this::others,
                 cluster.clients(),
                 state.peers(),
@@ -166,20 +164,6 @@ final class NodeLiveness {
 
     private Heartbeats.Self heartbeat(NodeUtilization utilization) {
         ClusterMember member = state.member().get().orElseThrow();
-        Map<GroupId, Long> led = new HashMap<>();
-        Map<GroupId, Long> ends = new HashMap<>();
-        for (HostedPartition partition : state.hosted().all()) {
-            long term = partition.leaderTerm();
-            if (partition.leadsReady() && partition.serving() && partition.leaderTerm() == term) {
-                led.put(partition.id(), term);
-                ends.put(partition.id(), partition.view().highWatermark());
-            }
-        }
-        member.controller()
-                .replica()
-                .map(GroupReplica::leadership)
-                .filter(l -> l.role() == Leadership.Role.LEADER && l.ready())
-                .ifPresent(l -> led.put(member.controller().group(), l.term()));
         HeartbeatRequest.Builder identity = HeartbeatRequest.newBuilder()
                 .setIncarnation(cluster.self().incarnation())
                 .setProcessEpoch(member.registration().processEpoch())
@@ -188,14 +172,7 @@ final class NodeLiveness {
                 .setWallClockMs(runtime.clock().millis())
                 .setVersion(Broker.VERSION)
                 .setFeatureLevel(Feature.LEVEL_KNOWN);
-        return new Heartbeats.Self(
-                identity,
-                led,
-                ends,
-                firstElections.leaderless(),
-                state.followerReads().report(),
-                utilization.told(),
-                state.stopping());
+        return new Heartbeats.Self(identity, firstElections.leaderless(), utilization.told(), state.stopping());
     }
 
     /** Requests in flight to a node that was unresponsive may wait for TCP's long timer, so all connections to it are replaced. */

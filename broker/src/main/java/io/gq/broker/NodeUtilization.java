@@ -3,6 +3,7 @@ package io.gq.broker;
 import io.gq.broker.config.ReplicaBudget;
 import io.gq.broker.data.DiskGuard;
 import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.QuietScan;
 import io.gq.broker.metrics.ByteRate;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
@@ -24,7 +25,6 @@ final class NodeUtilization {
     private final DiskGuard disk;
     private final ByteRate produceRate;
     private final int replicasMax;
-    private volatile long storedBytesLately; // a beat tells it, and there may be dozens of beats a second
     private volatile int corruptLately;
 
     NodeUtilization(BrokerRuntime runtime, NodeState state, DiskGuard disk) {
@@ -37,10 +37,13 @@ final class NodeUtilization {
     }
 
     void start() {
+        QuietScan scan = new QuietScan(state.images(), state.leaders(), state.hosted());
         runtime.scheduler().every(RATE_INTERVAL, () -> {
             produceRate.sample();
-            storedBytesLately = storedBytes();
-            corruptLately = state.hosted().corrupt().size();
+            if (scan.isDue(corruptLately == 0)) {
+                state.hosted().sampleStoredBytes();
+                corruptLately = state.hosted().corrupt().size();
+            }
         });
     }
 
@@ -64,7 +67,7 @@ final class NodeUtilization {
     /** What this node tells the others. */
     io.gq.proto.v1.BrokerLoad told() {
         return io.gq.proto.v1.BrokerLoad.newBuilder()
-                .setStoredBytes(storedBytesLately)
+                .setStoredBytes(state.hosted().storedBytesLately())
                 .setProduceBytesPerS(produceRate.bytesPerS())
                 .setDiskFreeBytes(disk.freeBytes())
                 .setDiskFull(disk.full())

@@ -4,7 +4,6 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.Wire;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.TopicId;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ClusterService.PartitionLeader;
 import io.gq.core.service.ClusterService.TopicLeaders;
@@ -16,9 +15,11 @@ import io.gq.proto.v1.TopicRef;
 import io.gq.proto.v1.WatchLeadersRequest;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -86,23 +87,16 @@ final class LeaderWatches {
         }
     }
 
-    /** Both lists are ordered by partition. */
-    private static void addChanges(TopicLeaders topic, List<PartitionLeader> before, LeaderNews.Builder news) {
+    private static void add(TopicLeaders topic, LeaderNews.Builder news) {
         TopicRef ref = TopicRef.newBuilder()
                 .setName(topic.name())
                 .setId(Wire.topicId(topic.id()))
                 .build();
-        int next = 0;
         for (PartitionLeader led : topic.partitions()) {
-            while (next < before.size() && before.get(next).partition() < led.partition()) {
-                next++;
-            }
-            if (next == before.size() || !before.get(next).equals(led)) {
-                news.addLeaders(NewLeader.newBuilder()
-                        .setTopic(ref)
-                        .setPartition(led.partition())
-                        .setLeader(Responses.leader(led.leader())));
-            }
+            news.addLeaders(NewLeader.newBuilder()
+                    .setTopic(ref)
+                    .setPartition(led.partition())
+                    .setLeader(Responses.leader(led.leader())));
         }
     }
 
@@ -111,7 +105,7 @@ final class LeaderWatches {
         private final Connection connection;
         private final List<String> topics;
         private final ServerCallStreamObserver<LeaderNews> out;
-        private Map<TopicId, List<PartitionLeader>> told = Map.of();
+        private long toldVersion = -1;
         private TopicsState toldTopics = new TopicsState(0, Map.of());
         private boolean ended;
 
@@ -126,14 +120,9 @@ final class LeaderWatches {
             if (ended || out.isCancelled() || !out.isReady()) {
                 return;
             }
-            LeaderNews.Builder news = LeaderNews.newBuilder();
-            Map<TopicId, List<PartitionLeader>> now = new HashMap<>();
-            for (TopicLeaders topic : cluster.leaders(connection.principal(), connection.listener(), topics)) {
-                now.put(topic.id(), topic.partitions());
-                addChanges(topic, told.getOrDefault(topic.id(), List.of()), news);
-            }
-            told = now;
             TopicsState present = cluster.topics(connection.principal(), topics);
+            LeaderNews.Builder news = LeaderNews.newBuilder();
+            untoldLeaders(present).forEach(topic -> add(topic, news));
             boolean changed =
                     toldTopics.imageVersion() == 0 || !present.topics().equals(toldTopics.topics());
             if (changed) {
@@ -142,6 +131,30 @@ final class LeaderWatches {
             if (always || changed || news.getLeadersCount() > 0) {
                 out.onNext(news.setTopicsVersion(toldTopics.imageVersion()).build());
             }
+        }
+
+        /** A partition can have its leader before this broker knows it, so a topic that is new or has changed is sent in full. */
+        private List<TopicLeaders> untoldLeaders(TopicsState present) {
+            long since = toldVersion;
+            toldVersion = cluster.leadersVersion();
+            if (since < 0) {
+                return cluster.leaders(connection.principal(), connection.listener(), topics);
+            }
+            Set<String> altered = new HashSet<>();
+            present.topics().forEach((name, topic) -> {
+                if (!Objects.equals(topic, toldTopics.topics().get(name))) {
+                    altered.add(name);
+                }
+            });
+            List<TopicLeaders> untold = new ArrayList<>();
+            if (since != toldVersion) {
+                untold.addAll(cluster.leadersSince(connection.principal(), connection.listener(), topics, since));
+                untold.removeIf(topic -> altered.contains(topic.name()));
+            }
+            if (!altered.isEmpty()) {
+                untold.addAll(cluster.leaders(connection.principal(), connection.listener(), List.copyOf(altered)));
+            }
+            return untold;
         }
 
         synchronized void end(Throwable cause) {

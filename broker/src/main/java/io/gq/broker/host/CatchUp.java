@@ -26,6 +26,8 @@ public final class CatchUp {
     private final Set<ReplicatedGroup> asking = ConcurrentHashMap.newKeySet();
     private final Set<ReplicatedGroup> caughtUp = ConcurrentHashMap.newKeySet();
 
+    private volatile boolean complete;
+
     /** @param open the replicas that are open now; one that was opened anew is another object */
     public CatchUp(Supplier<? extends Collection<? extends ReplicatedGroup>> open) {
         this.open = open;
@@ -34,7 +36,8 @@ public final class CatchUp {
     /** Asks for the replicas that are behind; to be called again and again. Waits for none. */
     public void ask() {
         Collection<? extends ReplicatedGroup> replicas = open.get();
-        if (replicas.size() == caughtUp.size() && caughtUp.containsAll(replicas)) {
+        complete = replicas.size() == caughtUp.size() && caughtUp.containsAll(replicas);
+        if (complete) {
             return;
         }
         Set<ReplicatedGroup> now = new HashSet<>(replicas);
@@ -44,6 +47,11 @@ public final class CatchUp {
         for (int free = ASKING_MAX - asking.size(); free > 0; free--) {
             askNext(behind);
         }
+    }
+
+    /** Whether the last call of {@link #ask} found no replica behind. */
+    boolean isComplete() {
+        return complete;
     }
 
     /** Each success frees its place for the next replica; after a failure the place waits for the next call of {@link #ask}. */

@@ -1,6 +1,8 @@
 package io.gq.broker.host;
 
+import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.peer.ReplicaClient;
+import io.gq.controller.image.ClusterImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -8,11 +10,20 @@ import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A partition led here, as {@link PreferredLeaderMover} sees it. */
-public record HostedMisplacedLeader(HostedPartition partition, NodeId preferred, ReplicaClient replicas)
+public record HostedMisplacedLeader(
+        HostedPartition partition, NodeId preferred, ImageHolder images, ReplicaClient replicas)
         implements PreferredLeaderMover.MisplacedLeader {
+
+    /** Empty while the partition's replicas are changing. */
+    static Optional<NodeId> preferred(ClusterImage image, HostedPartition partition) {
+        return image.group(partition.id())
+                .filter(found -> found.partition().assignment().step().isEmpty())
+                .map(found -> found.partition().preferredLeader());
+    }
 
     @Override
     public TopicPartition name() {
@@ -31,6 +42,9 @@ public record HostedMisplacedLeader(HostedPartition partition, NodeId preferred,
 
     @Override
     public long lag() {
+        if (preferred(images.image(), partition).filter(preferred::equals).isEmpty()) {
+            return Long.MAX_VALUE; // reassigned while it waited for its turn
+        }
         return partition.group().status().lags().entrySet().stream()
                 .filter(lag -> lag.getKey().node().equals(preferred))
                 .map(Map.Entry::getValue)

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** The replicas open on this node. Safe for use by many threads. */
@@ -15,6 +16,8 @@ public final class HostedPartitions {
     private final ConcurrentHashMap<GroupId, HostedPartition> partitions;
     private final List<Consumer<HostedPartition>> listeners = new CopyOnWriteArrayList<>();
     private final boolean readOnly;
+    private final AtomicLong version = new AtomicLong();
+    private volatile long sampledBytes;
 
     public HostedPartitions() {
         this(new ConcurrentHashMap<>(), false);
@@ -53,9 +56,24 @@ public final class HostedPartitions {
         return partitions.values().stream().mapToLong(p -> p.view().bytes()).sum();
     }
 
+    public void sampleStoredBytes() {
+        sampledBytes = storedBytes();
+    }
+
+    /** As {@link #storedBytes} at the last sample, which is a few seconds old at most. */
+    public long storedBytesLately() {
+        return sampledBytes;
+    }
+
+    /** Rises after a replica has been added or removed. */
+    long version() {
+        return version.get();
+    }
+
     /** What was hosted under the same id, while it rejoined, is closed. */
     void add(HostedPartition partition) {
         HostedPartition before = partitions.put(partition.id(), partition);
+        version.incrementAndGet();
         if (before != null) {
             before.close();
         }
@@ -63,7 +81,9 @@ public final class HostedPartitions {
     }
 
     Optional<HostedPartition> remove(GroupId group) {
-        return Optional.ofNullable(partitions.remove(group));
+        HostedPartition removed = partitions.remove(group);
+        version.incrementAndGet();
+        return Optional.ofNullable(removed);
     }
 
     /** Returns the partitions whose replica here was found corrupt, and is not being rebuilt yet. */

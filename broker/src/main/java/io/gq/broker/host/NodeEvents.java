@@ -105,7 +105,10 @@ public final class NodeEvents {
     private final class ControllerEvents implements GroupListener {
         @Override
         public void leadershipChanged(GroupId group, Leadership leadership) {
-            member.get().ifPresent(joined -> joined.controllerDuties().leadershipChanged());
+            member.get().ifPresent(joined -> {
+                joined.controllerDuties().leadershipChanged();
+                joined.heartbeats().beatSoon(group);
+            });
         }
 
         @Override
@@ -127,7 +130,7 @@ public final class NodeEvents {
                     leadership.term(),
                     leadership.leader().map(NodeId::toString).orElse("none"),
                     leadership.ready());
-            member.get().ifPresent(joined -> joined.heartbeats().beatSoon());
+            member.get().ifPresent(joined -> joined.heartbeats().beatSoon(group));
         }
 
         @Override
@@ -144,7 +147,7 @@ public final class NodeEvents {
             if (!stopping.getAsBoolean()) {
                 member.get().ifPresent(joined -> {
                     joined.partitions().closed(group);
-                    joined.heartbeats().beatSoon();
+                    joined.heartbeats().beatSoon(group);
                     scheduler.after(REOPEN_PAUSE, () -> joined.reconciler().ask(group));
                 });
             }

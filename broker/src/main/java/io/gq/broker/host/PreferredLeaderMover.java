@@ -38,6 +38,11 @@ public final class PreferredLeaderMover {
     /** The rest after a failure is the delay, 16 times at most. */
     private static final int FAILURES_MAX = 5;
 
+    /** Reading every lag is costly, so for each this many leaders one tick goes on with the previous result, up to a limit. */
+    private static final int LEADERS_PER_SKIP = 200;
+
+    private static final int SKIPS_MAX = 9;
+
     /** A partition led here that another broker should lead. */
     public interface MisplacedLeader {
         TopicPartition name();
@@ -69,6 +74,7 @@ public final class PreferredLeaderMover {
     private final Queue<Map.Entry<Misplacement, MisplacedLeader>> due = new ArrayDeque<>();
 
     private boolean stopped;
+    private int skips;
     private int underWay;
     private int failures;
     private long failedAt;
@@ -111,9 +117,20 @@ public final class PreferredLeaderMover {
     }
 
     synchronized void tick() {
+        if (skips > 0) {
+            skips--;
+        } else {
+            findDue();
+        }
+        moveDue();
+    }
+
+    private void findDue() {
         long now = nanoClock.getAsLong();
+        List<MisplacedLeader> all = misplaced.get();
+        skips = Math.min(SKIPS_MAX, all.size() / LEADERS_PER_SKIP);
         Map<Misplacement, MisplacedLeader> ready = new HashMap<>();
-        for (MisplacedLeader leader : misplaced.get()) {
+        for (MisplacedLeader leader : all) {
             if (isReady(leader)) {
                 ready.put(new Misplacement(leader.group(), leader.term(), leader.preferred()), leader);
             }
@@ -129,7 +146,6 @@ public final class PreferredLeaderMover {
                 due.add(Map.entry(entry.getKey(), Objects.requireNonNull(ready.get(entry.getKey()))));
             }
         }
-        moveDue();
     }
 
     /** Also runs after each success. At a few moves per tick, thousands of leaders would take a quarter of an hour. */

@@ -38,6 +38,8 @@ public final class Readiness {
     private final BooleanSupplier stopping;
     private final RecentLeaders recently;
     private final ReplicaReadiness replicas;
+    private final QuietScan scan;
+    private boolean settled; // used only by poll
 
     /**
      * @param outdated whether the data directory is an older copy
@@ -70,10 +72,26 @@ public final class Readiness {
         this.stopping = stopping;
         this.recently = new RecentLeaders(nanoClock);
         this.replicas = new ReplicaReadiness(nanoClock);
+        this.scan = new QuietScan(images, leaders, hosted);
+    }
+
+    /** As {@link #check}, for one periodic caller. It also lets replicas catch up, and skips them while they are all well and nothing changes. */
+    public HealthReport poll() {
+        boolean withReplicas = scan.isDue(settled);
+        if (withReplicas) {
+            catchUp.ask();
+        }
+        HealthReport report = check(withReplicas);
+        settled = report.passes() && report.degraded().isEmpty() && catchUp.isComplete();
+        return report;
     }
 
     public HealthReport check() {
-        HealthReport member = checkMember();
+        return check(true);
+    }
+
+    private HealthReport check(boolean withReplicas) {
+        HealthReport member = checkMember(withReplicas);
         List<String> reasons = new ArrayList<>(member.reasons());
         List<String> degraded = new ArrayList<>(member.degraded());
         securityObstacle.get().ifPresent(reasons::add);
@@ -82,7 +100,7 @@ public final class Readiness {
         return new HealthReport(reasons, degraded);
     }
 
-    private HealthReport checkMember() {
+    private HealthReport checkMember(boolean withReplicas) {
         List<String> reasons = new ArrayList<>();
         if (stopping.getAsBoolean()) {
             reasons.add("The broker is stopping.");
@@ -105,6 +123,9 @@ public final class Readiness {
         }
         if (!member.registration().registered()) {
             reasons.add("The broker has not registered with the controller yet.");
+            return HealthReport.of(reasons);
+        }
+        if (!withReplicas) {
             return HealthReport.of(reasons);
         }
         HealthReport partitions = replicas.check(assigned(member));

@@ -4,7 +4,6 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.replication.History;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Predicate;
 
 /**
  * Who leads which group and where it ends, as the brokers say of themselves: soft state, rebuilt from heartbeats within moments. The claim with the
@@ -31,6 +29,7 @@ public final class LeaderTable {
     /** The claims that each broker made last, except those that would change something if it repeated them. Guarded by itself. */
     private final Map<NodeId, Map<GroupId, Long>> applied = new HashMap<>();
 
+    private final RecentChanges changes = new RecentChanges();
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     private volatile ObjLongConsumer<GroupId> recoveredLeaders = (group, term) -> {};
@@ -67,24 +66,40 @@ public final class LeaderTable {
 
     /** Takes all claims of one broker: groups it no longer names are leaderless unless another broker claimed them. */
     public void claims(NodeId node, Map<GroupId, Long> ledTerms) {
-        boolean changed = false;
+        claims(node, ledTerms, ledTerms.keySet());
+    }
+
+    /**
+     * As {@link #claims(NodeId, Map)}, in a time that usually does not depend on their number.
+     *
+     * @param named all groups of {@code ledTerms}, or all whose claims were made, changed or withdrawn since the last call
+     */
+    public void claims(NodeId node, Map<GroupId, Long> ledTerms, Set<GroupId> named) {
+        boolean changed;
         synchronized (applied) {
             Map<GroupId, Long> before = applied.computeIfAbsent(node, first -> new HashMap<>());
-            for (Map.Entry<GroupId, Long> claim : ledTerms.entrySet()) {
-                if (!claim.getValue().equals(before.get(claim.getKey()))) {
-                    before.put(claim.getKey(), claim.getValue());
-                    changed |= claim(node, claim.getKey(), claim.getValue());
-                }
-            }
-            if (before.size() > ledTerms.size()) {
-                for (GroupId group : List.copyOf(before.keySet())) {
-                    changed |= !ledTerms.containsKey(group) && withdraw(node, group);
-                }
+            changed = apply(node, before, ledTerms, named);
+            if (before.size() != ledTerms.size()) {
+                changed |= apply(node, before, ledTerms, ledTerms.keySet());
+                changed |= apply(node, before, ledTerms, Set.copyOf(before.keySet()));
             }
         }
         if (changed) {
             listeners.forEach(Runnable::run);
         }
+    }
+
+    private boolean apply(NodeId node, Map<GroupId, Long> before, Map<GroupId, Long> ledTerms, Set<GroupId> groups) {
+        boolean changed = false;
+        for (GroupId group : groups) {
+            Long term = ledTerms.get(group);
+            if (term == null) {
+                changed |= before.containsKey(group) && withdraw(node, group);
+            } else if (!term.equals(before.put(group, term))) {
+                changed |= claim(node, group, term);
+            }
+        }
+        return changed;
     }
 
     /** The broker is silent or stopping: nothing it claimed counts any more. */
@@ -97,13 +112,17 @@ public final class LeaderTable {
         leaders.keySet().removeAll(groups);
         lastLeaders.keySet().removeAll(groups);
         ends.keySet().removeAll(groups);
+        groups.forEach(changes::add);
     }
 
-    /** How many of the groups asked about the node leads. */
-    public long ledBy(NodeId node, Predicate<GroupId> about) {
-        return leaders.entrySet().stream()
-                .filter(e -> e.getValue().node().equals(node) && about.test(e.getKey()))
-                .count();
+    /** Rises after each change of a leader, and before the listeners are called. */
+    public long version() {
+        return changes.count();
+    }
+
+    /** The groups whose leader has changed since that {@link #version}. Empty if they are too many to be known. */
+    public Optional<Set<GroupId>> changedSince(long version) {
+        return changes.since(version);
     }
 
     /** Calls back, on the thread that brought the news, after every change. */
@@ -127,6 +146,7 @@ public final class LeaderTable {
             return false;
         }
         leaders.remove(group);
+        changes.add(group);
         applied.values().forEach(claims -> claims.remove(group)); // a claim that had lost to this one counts again
         return true;
     }
@@ -143,6 +163,10 @@ public final class LeaderTable {
         Leader before = leaders.get(group);
         Leader after = leaders.merge(group, claim, (known, news) -> known.term() <= news.term() ? news : known);
         lastLeaders.put(group, after);
-        return !after.equals(before);
+        if (after.equals(before)) {
+            return false;
+        }
+        changes.add(group);
+        return true;
     }
 }

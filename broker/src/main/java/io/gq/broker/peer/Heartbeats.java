@@ -11,9 +11,11 @@ import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.HeartbeatRequest;
 import io.gq.proto.v1.HeartbeatResponse;
+import io.gq.proto.v1.LedGroup;
 import io.gq.proto.v1.PeerGrpc;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells every other broker, every interval and at once when a leader changes, which groups this one leads, and listens to theirs.
- * After the first beat, only {@link LeadershipChanges changes} are sent. A
+ * After the first beat, only {@link OwnClaims changes} are sent. A
  * broker that is silent for the silence limit loses its claims to leadership in the {@link LeaderTable}; Raft alone decides who leads,
  * this only decides where clients are sent. Safe for use by many threads.
  */
@@ -40,8 +42,8 @@ public final class Heartbeats {
     /** so much further apart are beats for each group in them. */
     private static final Duration APART_PER_GROUP = Duration.ofNanos(500_000);
 
-    /** Finding that a group has not changed is about this much cheaper than naming it. */
-    private static final int GROUPS_COMPARED_PER_NAMED = 20;
+    /** Each announcement makes the clients go through all their partitions, which is this much cheaper per group than naming it. */
+    private static final int GROUPS_COMPARED_PER_NAMED = 40;
 
     /** Unlike the groups without a leader, a new leader is named only once, and clients are waiting for the next ones. */
     private static final int NEW_LEADERS_PER_NAMED = 10;
@@ -49,21 +51,15 @@ public final class Heartbeats {
     /**
      * What this broker says of itself, asked for at each beat.
      *
-     * @param ends of the partitions it leads
      * @param leaderless groups it has made that no leader has yet
      */
-    public record Self(
-            HeartbeatRequest.Builder identity,
-            Map<GroupId, Long> ledTerms,
-            Map<GroupId, Long> ends,
-            Leaderless leaderless,
-            FollowerReport followers,
-            BrokerLoad load,
-            boolean stopping) {}
+    public record Self(HeartbeatRequest.Builder identity, Leaderless leaderless, BrokerLoad load, boolean stopping) {}
 
     private final NodeId node;
     private final String clusterId;
     private final Supplier<Self> self;
+    private final OwnClaims claims;
+    private final Supplier<FollowerReport> ownFollowers;
     private final Supplier<Set<NodeId>> others;
     private final PeerClients clients;
     private final PeerTable peers;
@@ -79,6 +75,7 @@ public final class Heartbeats {
     private final long run;
     private final Map<NodeId, LastBeat> lastBeats = new HashMap<>(); // guarded by itself
     private long beats; // guarded by this
+    private FollowerReport report = FollowerReport.NONE; // guarded by this
 
     /** The last beat sent to each broker that takes changes. */
     private final Map<NodeId, Sent> bases = new ConcurrentHashMap<>();
@@ -90,10 +87,11 @@ public final class Heartbeats {
 
     private record LastBeat(long run, long beat, Map<GroupId, Long> terms, FollowerReport followers) {}
 
-    private record Sent(long beat, LeadershipChanges.Led led, FollowerReport followers) {}
+    private record Sent(long beat, FollowerReport followers) {}
 
     /**
      * @param run of this process, another one than its predecessor's
+     * @param ownFollowers asked once per interval
      * @param leaderless told which groups without a leader another broker has made
      * @param followers receives another broker's complete report with each of its beats
      */
@@ -102,6 +100,8 @@ public final class Heartbeats {
             String clusterId,
             long run,
             Supplier<Self> self,
+            OwnClaims.Source led,
+            Supplier<FollowerReport> ownFollowers,
             Supplier<Set<NodeId>> others,
             PeerClients clients,
             PeerTable peers,
@@ -116,6 +116,8 @@ public final class Heartbeats {
         this.clusterId = clusterId;
         this.run = run;
         this.self = self;
+        this.claims = new OwnClaims(led);
+        this.ownFollowers = ownFollowers;
         this.others = others;
         this.clients = clients;
         this.peers = peers;
@@ -135,11 +137,17 @@ public final class Heartbeats {
     }
 
     public void start() {
-        ticking = scheduler.every(interval, this::beat);
+        ticking = scheduler.every(interval, () -> beat(true));
     }
 
     public void stop() {
         ticking.cancel();
+    }
+
+    /** As {@link #beatSoon()}, because this broker may have gained or lost the leadership of a group. */
+    public void beatSoon(GroupId changed) {
+        claims.touch(changed);
+        beatSoon();
     }
 
     /** Something the others should know changed: beats within moments, once for many changes, and not again at once. */
@@ -151,7 +159,7 @@ public final class Heartbeats {
             scheduler.after(wait, () -> {
                 soon.set(false);
                 inFlight.clear();
-                beat();
+                beat(false);
             });
         }
     }
@@ -175,32 +183,53 @@ public final class Heartbeats {
             if (!complete && !(sameRun && last.beat() == beat.getBaseBeat())) {
                 return false;
             }
-            LeadershipChanges.Led led = LeadershipChanges.decode(complete ? Map.of() : last.terms(), beat);
-            FollowerReport report = (complete ? FollowerReport.NONE : last.followers()).withChangesOf(beat);
-            lastBeats.put(from, new LastBeat(beat.getRun(), beat.getBeat(), led.terms(), report));
-            followers.accept(from, report);
-            leaders.claims(from, led.terms());
-            leaders.ends(from, led.ends());
+            Map<GroupId, Long> terms = complete ? new HashMap<>() : last.terms();
+            FollowerReport reported = (complete ? FollowerReport.NONE : last.followers()).withChangesOf(beat);
+            lastBeats.put(from, new LastBeat(beat.getRun(), beat.getBeat(), terms, reported));
+            followers.accept(from, reported);
+            takeClaims(from, terms, beat);
             return true;
         }
     }
 
+    private void takeClaims(NodeId from, Map<GroupId, Long> terms, HeartbeatRequest beat) {
+        Map<GroupId, Long> ends = new HashMap<>();
+        for (LedGroup led : beat.getLedList()) {
+            GroupId group = GroupId.parse(led.getGroupId());
+            terms.put(group, led.getTerm());
+            ends.put(group, led.getEndOffset());
+        }
+        Set<GroupId> changed = new HashSet<>(ends.keySet());
+        for (String name : beat.getNoLongerLedList()) {
+            GroupId group = GroupId.parse(name);
+            terms.remove(group);
+            changed.add(group);
+        }
+        leaders.claims(from, terms, changed);
+        leaders.ends(from, ends);
+    }
+
     /** One at a time, so that what a beat says is never older than what the one before it said. */
-    private synchronized void beat() {
+    private synchronized void beat(boolean regular) {
         beatAtNanos = nanoClock.getAsLong();
         Self now = self.get();
-        leaders.claims(node, now.ledTerms());
-        leaders.ends(node, now.ends());
+        if (regular) {
+            report = ownFollowers.get();
+        }
+        Set<GroupId> changed = claims.read(regular);
+        beats++;
+        leaders.claims(node, claims.terms(), changed);
+        leaders.ends(node, claims.endsOf(changed));
         HeartbeatRequest.Builder common = now.identity()
                 .setRun(run)
-                .setBeat(++beats)
+                .setBeat(beats)
                 .setNodeId(node.value())
                 .setClusterId(clusterId)
                 .setLoad(now.load())
                 .setStopping(now.stopping());
         now.leaderless().addTo(common);
-        Sent sent = new Sent(beats, new LeadershipChanges.Led(now.ledTerms(), now.ends()), now.followers());
-        int named = now.ledTerms().size() / GROUPS_COMPARED_PER_NAMED;
+        Sent sent = new Sent(beats, report);
+        int named = claims.terms().size() / GROUPS_COMPARED_PER_NAMED;
         for (NodeId other : others.get()) {
             if (peers.endpoint(other, "grpc").isPresent() && inFlight.add(other)) {
                 HeartbeatRequest request = request(other, common.clone(), sent);
@@ -217,9 +246,13 @@ public final class Heartbeats {
 
     private HeartbeatRequest request(NodeId other, HeartbeatRequest.Builder request, Sent sent) {
         Sent base = bases.replace(other, sent);
-        LeadershipChanges.encode(base == null ? LeadershipChanges.Led.NONE : base.led(), sent.led(), request);
-        sent.followers().addChangesTo(request, base == null ? FollowerReport.NONE : base.followers());
-        return request.setBaseBeat(base == null ? 0 : base.beat()).build();
+        if (base != null && claims.addChanges(sent.beat() - base.beat(), request)) {
+            sent.followers().addChangesTo(request, base.followers());
+            return request.setBaseBeat(base.beat()).build();
+        }
+        claims.addAll(request);
+        sent.followers().addChangesTo(request, FollowerReport.NONE);
+        return request.build();
     }
 
     private void send(NodeId other, HeartbeatRequest request, Sent sent) {

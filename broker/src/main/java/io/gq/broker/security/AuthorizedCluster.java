@@ -88,7 +88,21 @@ record AuthorizedCluster(Permissions permissions, ClusterService service) implem
 
     @Override
     public List<TopicLeaders> leaders(Principal principal, String listener, List<String> topics) {
-        return service.leaders(principal, listener, topics).stream()
+        return describable(principal, service.leaders(principal, listener, topics));
+    }
+
+    @Override
+    public long leadersVersion() {
+        return service.leadersVersion();
+    }
+
+    @Override
+    public List<TopicLeaders> leadersSince(Principal principal, String listener, List<String> topics, long version) {
+        return describable(principal, service.leadersSince(principal, listener, topics, version));
+    }
+
+    private List<TopicLeaders> describable(Principal principal, List<TopicLeaders> all) {
+        return all.stream()
                 .filter(topic -> mayDescribe(principal, topic.name()))
                 .toList();
     }

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class Descriptions {
 
     private final LeaderTable leaders;
+    private final BrokerShares shares;
     private final Function<GroupId, Optional<LeaderTable.Leader>> leaderOf;
     private final Predicate<GroupId> isNew;
     private final PeerTable peers;
@@ -55,6 +56,7 @@ public final class Descriptions {
             BrokerVersions versions,
             Function<TopicImage, TopicConfig> configInForce) {
         this.leaders = leaders;
+        this.shares = new BrokerShares(leaders);
         this.leaderOf = leaders::leaderOf;
         this.isNew = isNew;
         this.peers = peers;
@@ -67,6 +69,7 @@ public final class Descriptions {
 
     private Descriptions(Descriptions current, Function<GroupId, Optional<LeaderTable.Leader>> leaderOf) {
         this.leaders = current.leaders;
+        this.shares = current.shares;
         this.leaderOf = leaderOf;
         this.isNew = current.isNew;
         this.peers = current.peers;
@@ -128,12 +131,7 @@ public final class Descriptions {
     /** @param listener of the caller: the broker is told by its address of the same name */
     BrokerDescription broker(ClusterImage image, BrokerImage broker, String listener) {
         NodeId node = broker.node();
-        int replicas = 0;
-        for (TopicImage topic : image.topics()) {
-            for (PartitionImage partition : topic.partitions()) {
-                replicas += partition.hasReplicaOn(node) ? 1 : 0;
-            }
-        }
+        BrokerShares.Counts counts = shares.in(image);
         Map<String, Address> listeners = new HashMap<>();
         broker.listeners().forEach((name, address) -> listeners.put(name, address(address)));
         Optional<Known> version = versions.of(node);
@@ -145,8 +143,8 @@ public final class Descriptions {
                 listeners,
                 broker.rack(),
                 alive,
-                replicas,
-                (int) leaders.ledBy(node, image::knowsGroup),
+                counts.replicas(node),
+                counts.leaders(node),
                 version.map(Known::version).orElse(""),
                 version.map(Known::featureLevel).orElse(0),
                 alive && diskFull.test(node),

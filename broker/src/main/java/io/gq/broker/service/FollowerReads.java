@@ -87,7 +87,7 @@ public final class FollowerReads {
         }
     }
 
-    /** Samples every replica; called for each heartbeat. */
+    /** Samples every replica; called for each regular heartbeat. */
     public synchronized FollowerReport report() {
         long now = nanoClock.getAsLong();
         List<GroupId> steady = new ArrayList<>();

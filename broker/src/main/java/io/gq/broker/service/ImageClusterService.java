@@ -8,7 +8,9 @@ import io.gq.controller.image.PartitionImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.TopicId;
 import io.gq.core.TopicName;
 import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.ClusterDescription;
@@ -21,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -135,19 +138,43 @@ public final class ImageClusterService implements ClusterService {
 
     @Override
     public List<TopicLeaders> leaders(Principal principal, String listener, List<String> topics) {
-        List<TopicLeaders> known = new ArrayList<>();
+        return named(images.image(), topics).stream()
+                .map(topic -> leaders(topic, topic.partitions(), listener))
+                .toList();
+    }
+
+    @Override
+    public long leadersVersion() {
+        return leaders.version();
+    }
+
+    @Override
+    public List<TopicLeaders> leadersSince(Principal principal, String listener, List<String> topics, long version) {
+        Set<GroupId> groups = leaders.changedSince(version).orElse(null);
+        if (groups == null) {
+            return leaders(principal, listener, topics);
+        }
+        ClusterImage image = images.image();
+        Map<TopicId, List<PartitionImage>> changed = new HashMap<>();
+        groups.forEach(group -> image.group(group)
+                .ifPresent(found -> changed.computeIfAbsent(found.topic().id(), id -> new ArrayList<>())
+                        .add(found.partition())));
+        return named(image, topics).stream()
+                .filter(topic -> changed.containsKey(topic.id()))
+                .map(topic -> leaders(topic, changed.getOrDefault(topic.id(), List.of()), listener))
+                .toList();
+    }
+
+    private TopicLeaders leaders(TopicImage topic, List<PartitionImage> partitions, String listener) {
         Map<LeaderTable.Leader, Leader> described = new HashMap<>(); // thousands of partitions have a few between them
         Function<LeaderTable.Leader, Leader> describe = leader -> reachable(leader, listener);
-        for (TopicImage topic : named(images.image(), topics)) {
-            List<PartitionLeader> led = new ArrayList<>();
-            for (PartitionImage partition : topic.partitions()) {
-                leaders.leaderOf(partition.group())
-                        .ifPresent(leader -> led.add(new PartitionLeader(
-                                partition.partition(), described.computeIfAbsent(leader, describe))));
-            }
-            known.add(new TopicLeaders(topic.id(), topic.name(), led));
+        List<PartitionLeader> led = new ArrayList<>();
+        for (PartitionImage partition : partitions) {
+            leaders.leaderOf(partition.group())
+                    .ifPresent(leader -> led.add(
+                            new PartitionLeader(partition.partition(), described.computeIfAbsent(leader, describe))));
         }
-        return known;
+        return new TopicLeaders(topic.id(), topic.name(), led);
     }
 
     @Override

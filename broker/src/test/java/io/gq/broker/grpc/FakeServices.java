@@ -64,6 +64,7 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
     private final Map<String, Map<Integer, Leader>> leaders = new ConcurrentSkipListMap<>();
     private volatile TopicsState topics = new TopicsState(1, Map.of());
     private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
+    private final List<String> leaderChanges = new CopyOnWriteArrayList<>();
 
     Append nextAppend() throws InterruptedException {
         Append next = appends.poll(10, TimeUnit.SECONDS);
@@ -150,6 +151,7 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
     void lead(String topic, int partition, int node, long term) {
         leaders.computeIfAbsent(topic, t -> new ConcurrentSkipListMap<>())
                 .put(partition, new Leader(new NodeId(node), term, null));
+        leaderChanges.add(topic + "-" + partition);
         leaderListeners.forEach(Runnable::run);
     }
 
@@ -168,6 +170,24 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
                         topic.getKey(),
                         topic.getValue().entrySet().stream()
                                 .map(led -> new PartitionLeader(led.getKey(), reachable(led.getValue(), listener)))
+                                .toList()))
+                .toList();
+    }
+
+    @Override
+    public long leadersVersion() {
+        return leaderChanges.size();
+    }
+
+    @Override
+    public List<TopicLeaders> leadersSince(Principal principal, String listener, List<String> topics, long version) {
+        List<String> changed = leaderChanges.stream().skip(version).toList();
+        return leaders(principal, listener, topics).stream()
+                .map(topic -> new TopicLeaders(
+                        topic.id(),
+                        topic.name(),
+                        topic.partitions().stream()
+                                .filter(led -> changed.contains(topic.name() + "-" + led.partition()))
                                 .toList()))
                 .toList();
     }

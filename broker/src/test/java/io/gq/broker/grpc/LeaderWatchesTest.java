@@ -63,6 +63,20 @@ class LeaderWatchesTest {
     }
 
     @Test
+    void shouldSendAllLeadersOfATopicThatHasChanged() throws Exception {
+        try (FrontDoorFixture f = new FrontDoorFixture()) {
+            f.services.lead("logs", 0, 1, 7);
+            f.services.lead("other", 0, 1, 7);
+            Watcher watcher = watch(f, List.of());
+            assertThat(watcher.next()).hasSize(2);
+
+            f.services.changeTopics(5);
+
+            assertThat(watcher.next()).containsExactly("logs-0 1 7");
+        }
+    }
+
+    @Test
     void shouldTellTheAddressOfTheListenerTheWatchCameInBy() throws Exception {
         try (FrontDoorFixture f = new FrontDoorFixture("listeners.outside.bind=127.0.0.1:0")) {
             f.services.lead("logs", 0, 1, 7);

@@ -8,6 +8,7 @@ import io.gq.core.replication.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,22 @@ final class LeaderTableTest {
         table.claims(N1, Map.of(OTHER, 1L));
 
         assertThat(table.leaderOf(GROUP)).isEmpty();
-        assertThat(table.ledBy(N1, group -> true)).isEqualTo(1);
+        assertThat(table.leaderOf(OTHER)).isPresent();
+    }
+
+    @Test
+    void shouldNameTheGroupsThatChangedSinceAVersionUnlessTheyAreTooMany() {
+        table.claims(N1, Map.of(GROUP, 3L, OTHER, 1L));
+        long version = table.version();
+
+        table.claims(N2, Map.of(GROUP, 4L));
+        assertThat(table.changedSince(version)).contains(Set.of(GROUP));
+
+        for (long term = 5; term < 5 + RecentChanges.KEPT; term++) {
+            table.claims(N2, Map.of(GROUP, term));
+        }
+        assertThat(table.changedSince(version)).isEmpty();
+        assertThat(table.changedSince(version + 1)).contains(Set.of(GROUP));
     }
 
     @Test

@@ -29,7 +29,7 @@ class HeartbeatsTest {
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private final LeaderTable leaders = new LeaderTable();
-    private final Map<GroupId, Long> led = new HashMap<>();
+    private final FakeClaims led = new FakeClaims();
     private final Map<NodeId, Leaderless> leaderless = new HashMap<>();
     private final Map<NodeId, FollowerReport> followers = new HashMap<>();
     private final PeerTable peers = new PeerTable();
@@ -38,13 +38,9 @@ class HeartbeatsTest {
             "c",
             7,
             () -> new Heartbeats.Self(
-                    HeartbeatRequest.newBuilder(),
-                    Map.copyOf(led),
-                    Map.of(),
-                    Leaderless.NONE,
-                    FollowerReport.NONE,
-                    BrokerLoad.getDefaultInstance(),
-                    false),
+                    HeartbeatRequest.newBuilder(), Leaderless.NONE, BrokerLoad.getDefaultInstance(), false),
+            led,
+            () -> FollowerReport.NONE,
             Set::of,
             new PeerClients(peers, () -> 0, NettyConnector.forCalls(Runnable::run, Optional.empty())),
             peers,
@@ -168,20 +164,6 @@ class HeartbeatsTest {
     }
 
     @Test
-    void shouldNameOnlyTheGroupsThatChanged() {
-        GroupId third = new GroupId(new UUID(3, 3));
-        var before = new LeadershipChanges.Led(Map.of(FIRST, 1L, SECOND, 1L, third, 1L), Map.of(FIRST, 5L, SECOND, 5L));
-        var now = new LeadershipChanges.Led(Map.of(FIRST, 1L, SECOND, 1L), Map.of(FIRST, 5L, SECOND, 6L));
-        HeartbeatRequest.Builder beat = HeartbeatRequest.newBuilder();
-
-        LeadershipChanges.encode(before, now, beat);
-
-        assertThat(beat.getLedCount()).isEqualTo(1);
-        assertThat(LeadershipChanges.decode(before.terms(), beat.build()))
-                .isEqualTo(new LeadershipChanges.Led(now.terms(), Map.of(SECOND, 6L)));
-    }
-
-    @Test
     void shouldBelieveABrokerThatBeginsToCountAnew() {
         heartbeats.heard(beat(40, 900, FIRST));
 
@@ -207,11 +189,11 @@ class HeartbeatsTest {
         scheduler.advance(Duration.ofMillis(2));
         assertThat(leaders.leaderOf(FIRST)).isEmpty();
 
-        led.put(FIRST, 5L);
-        heartbeats.beatSoon();
+        led.put(FIRST, 5, 0);
+        heartbeats.beatSoon(FIRST);
         scheduler.advance(Duration.ofMillis(5));
-        led.put(SECOND, 5L);
-        heartbeats.beatSoon();
+        led.put(SECOND, 5, 0);
+        heartbeats.beatSoon(SECOND);
         assertThat(leaders.leaderOf(FIRST)).isEmpty();
         scheduler.advance(Duration.ofMillis(7));
 
@@ -222,8 +204,8 @@ class HeartbeatsTest {
     @Test
     void shouldSayWhomItLeadsMomentsAfterAChange() {
         heartbeats.start();
-        led.put(FIRST, 5L);
-        heartbeats.beatSoon();
+        led.put(FIRST, 5, 0);
+        heartbeats.beatSoon(FIRST);
         heartbeats.beatSoon();
 
         scheduler.advance(Duration.ofMillis(3));

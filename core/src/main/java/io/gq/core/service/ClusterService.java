@@ -51,6 +51,12 @@ public interface ClusterService {
      */
     List<TopicLeaders> leaders(Principal principal, String listener, List<String> topics);
 
+    /** Rises with each change of a leader. */
+    long leadersVersion();
+
+    /** As {@link #leaders}, but usually only the partitions whose leader has changed since that {@link #leadersVersion}. */
+    List<TopicLeaders> leadersSince(Principal principal, String listener, List<String> topics, long version);
+
     /** How some topics are made; names as for {@link #leaders}. */
     TopicsState topics(Principal principal, List<String> names);
 
