@@ -76,7 +76,7 @@ final class WalReclaimer {
         if (wal.isStopping() || !hasEarlierFiles()) {
             return;
         }
-        setup.scheduler().after(WriteAheadLog.FILE_AGE_MAX, () -> {
+        setup.scheduler().after(WalExpiry.FILE_AGE_MAX, () -> {
             if (!resuming.getAndSet(false)) {
                 runSoon();
             }

@@ -7,13 +7,12 @@ import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.disk.SyncedEnds;
+import io.gq.raft.wal.WalQueue.Pending;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,30 +88,10 @@ public final class WriteAheadLog implements AutoCloseable {
         boolean offer(List<WalRecord> records, Member member);
     }
 
-    /** Records of one group, which are stored in the same block. */
-    private record Pending(List<WalRecord> records, Member member, boolean copy, CompletableFuture<Boolean> logged) {
-        WalRecord first() {
-            return records.get(0);
-        }
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
-    private static final int BLOCK_BYTES_MAX = 1 << 20;
 
     /** Bounds the disk space, and the replay after a crash, if groups are slow to sync their files. */
     static final int FILES_MAX = 3;
-
-    /** Bounds how long the groups' own files lag behind on a quiet broker, and how long a copy of a record outlives its deletion. */
-    static final Duration FILE_AGE_MAX = Duration.ofSeconds(30);
-
-    /** Deleting a file takes several syncs for each group in it, so a file may stay another period for each this many groups. */
-    static final int GROUPS_PER_AGE = 3_000;
-
-    /** A file with nothing but copies is replaced only so that it does not lie unread for months. */
-    static final int IDLE_AGES = 120;
-
-    /** The groups of a topic are deleted one by one; waiting lets them share one change of file. */
-    static final Duration ERASE_DELAY = Duration.ofSeconds(2);
 
     /** The filler reveals the loss of small blocks. For one that enlarged the file, the recorded length has to become durable. */
     static final Duration LENGTH_SYNC_DELAY = Duration.ofSeconds(1);
@@ -129,18 +108,14 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private final WalReclaimer reclaimer;
 
-    private final Deque<Pending> queue = new ArrayDeque<>();
-    private boolean writeScheduled; // guarded by queue
+    private final WalQueue queue = new WalQueue();
     private final CreationBursts bursts;
 
     private final Object writing = new Object();
     private final SyncSpeed speed = new SyncSpeed();
     private final BlockBuffer blocks = new BlockBuffer();
     private volatile @Nullable WalPart active;
-    private Scheduler.Cancellable expiry = () -> {};
-    private boolean expiresSoon;
-    private boolean hasOnlyCopies;
-    private int extensions;
+    private final WalExpiry expiry;
     private long lastSequence;
     private long retryAtNanos;
     private boolean closed;
@@ -158,6 +133,7 @@ public final class WriteAheadLog implements AutoCloseable {
         this.recovery = WalRecovery.run(setup, evidence);
         this.parts = new CopyOnWriteArrayList<>(recovery.parts());
         this.reclaimer = new WalReclaimer(this, setup, evidence, parts, recovery);
+        this.expiry = new WalExpiry(setup, reclaimer, parts, this::expire);
         this.lastSequence =
                 parts.isEmpty() ? 0 : parts.get(parts.size() - 1).file.sequence();
     }
@@ -238,7 +214,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Returns a future that completes with true once all the records are durable, or with false if the group has to sync its own files. */
     CompletableFuture<Boolean> append(List<WalRecord> records, Member member) {
-        Pending pending = enqueue(records, member, false);
+        Pending pending = queue.add(records, member, false);
         if (pending.first().kind() == WalRecord.Kind.CREATE) {
             bursts.queued();
         } else {
@@ -249,30 +225,18 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** As {@link #append}, for records of an older file. The caller must {@link #await} the result. */
     CompletableFuture<Boolean> enqueueCopy(List<WalRecord> records, Member member) {
-        return enqueue(records, member, true).logged();
-    }
-
-    private Pending enqueue(List<WalRecord> records, Member member, boolean copy) {
-        Pending pending = new Pending(records, member, copy, new CompletableFuture<>());
-        synchronized (queue) {
-            queue.add(pending);
-        }
-        return pending;
+        return queue.add(records, member, true).logged();
     }
 
     private void startWriting() {
-        synchronized (queue) {
-            if (writeScheduled || queue.isEmpty()) {
-                return;
-            }
-            writeScheduled = true;
+        if (queue.claimWrite()) {
+            scheduleWrite();
         }
-        scheduleWrite();
     }
 
     /** As {@link #append}, but writes on the calling thread. */
     boolean appendNow(WalRecord record, Member member) {
-        return await(enqueue(List.of(record), member, false).logged());
+        return await(queue.add(List.of(record), member, false).logged());
     }
 
     /** Writes on the calling thread until a result of {@link #append} is known. */
@@ -306,38 +270,19 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private void writeQueued() {
         writeBlock();
-        boolean more;
-        synchronized (queue) {
-            more = !queue.isEmpty();
-            writeScheduled = more;
-        }
-        if (more) {
+        if (queue.finishWrite()) {
             scheduleWrite(); // behind the groups that are waiting to add their entries
         }
     }
 
     private void writeBlock() {
         synchronized (writing) {
-            List<Pending> block = takeBlock();
+            List<Pending> block = queue.takeBlock();
             if (!block.isEmpty()) {
                 boolean logged = write(block);
                 block.forEach(pending -> pending.logged().complete(logged));
             }
         }
-    }
-
-    private List<Pending> takeBlock() {
-        List<Pending> block = new ArrayList<>();
-        synchronized (queue) {
-            for (int bytes = 0; bytes < BLOCK_BYTES_MAX && !queue.isEmpty(); ) {
-                Pending next = queue.remove();
-                block.add(next);
-                for (WalRecord record : next.records()) {
-                    bytes += record.sizeBytes();
-                }
-            }
-        }
-        return block;
     }
 
     private boolean write(List<Pending> block) {
@@ -355,7 +300,7 @@ public final class WriteAheadLog implements AutoCloseable {
                 records.addAll(pending.records());
                 createsGroup |= pending.first().kind() == WalRecord.Kind.CREATE;
                 votes |= pending.first().kind() == WalRecord.Kind.VOTE;
-                hasOnlyCopies &= pending.copy();
+                expiry.logged(pending.copy());
             }
             if (createsGroup) {
                 setup.creations().syncDirectories();
@@ -422,36 +367,15 @@ public final class WriteAheadLog implements AutoCloseable {
         WalPart part = new WalPart(file);
         active = part; // first, or reclaim() would take it for a full file
         parts.add(part);
-        expiresSoon = false;
-        hasOnlyCopies = true;
-        extensions = 0;
-        expireAfter(FILE_AGE_MAX);
+        expiry.start(file);
         return part;
     }
 
-    private void expireAfter(Duration delay) {
-        long sequence = lastSequence;
-        expiry.cancel();
-        expiry = setup.scheduler().after(delay, () -> setup.background().execute(() -> expire(sequence)));
-    }
-
-    /** A file that is not full waits for the older ones. At {@link #FILES_MAX}, every group would pay for syncs of its own. */
     private void expire(long sequence) {
         synchronized (writing) {
             WalPart part = active;
-            if (part == null || sequence != lastSequence) {
-                return;
-            }
-            int ages = hasOnlyCopies ? IDLE_AGES : part.members.size() / GROUPS_PER_AGE;
-            boolean due = expiresSoon ? reclaimer.hasRoom() : parts.size() == 1 && extensions >= ages;
-            if (due) {
+            if (part != null && sequence == lastSequence && expiry.isDue(part)) {
                 seal();
-            } else {
-                extensions++;
-                expireAfter(FILE_AGE_MAX);
-                if (expiresSoon || !reclaimer.hasEarlierFiles()) {
-                    reclaimer.runSoon();
-                }
             }
         }
     }
@@ -468,7 +392,7 @@ public final class WriteAheadLog implements AutoCloseable {
      * @throws IOException if that cannot be recorded. It succeeds again once the files with the group's records are deleted
      */
     void release(GroupId group) throws IOException {
-        while (isQueued(group)) {
+        while (queue.contains(group)) {
             writeBlock();
         }
         synchronized (writing) { // a block that is being written has registered its groups by now
@@ -482,7 +406,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private void release(Set<GroupId> groups) throws IOException {
         List<Pending> releases = groups.stream()
-                .map(group -> enqueue(List.of(WalRecord.release(group)), Member.SYNCED, false))
+                .map(group -> queue.add(List.of(WalRecord.release(group)), Member.SYNCED, false))
                 .toList();
         boolean logged = true;
         for (Pending release : releases) {
@@ -538,12 +462,6 @@ public final class WriteAheadLog implements AutoCloseable {
         return stopping;
     }
 
-    private boolean isQueued(GroupId group) {
-        synchronized (queue) {
-            return queue.stream().anyMatch(pending -> pending.first().group().equals(group));
-        }
-    }
-
     /** The group has closed without syncing its files, so its records are kept for {@link #restore}. */
     void abandon(GroupId group) {
         recovery.unrestored().add(group);
@@ -585,9 +503,8 @@ public final class WriteAheadLog implements AutoCloseable {
     /** Drops the records of a closed group whose files are no longer needed, and soon deletes the file that may contain them. */
     public void discard(GroupId group) throws IOException {
         synchronized (writing) {
-            if (active != null && !expiresSoon) {
-                expiresSoon = true;
-                expireAfter(ERASE_DELAY);
+            if (active != null) {
+                expiry.hasten();
             }
         }
         forget(group);

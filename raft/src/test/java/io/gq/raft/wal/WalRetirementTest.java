@@ -95,7 +95,7 @@ final class WalRetirementTest {
     }
 
     private void passPeriod() {
-        pass(WriteAheadLog.FILE_AGE_MAX);
+        pass(WalExpiry.FILE_AGE_MAX);
     }
 
     private void pass(Duration time) {
@@ -156,7 +156,7 @@ final class WalRetirementTest {
         passPeriod();
         long before = disk.operations();
 
-        for (int period = 0; period < WriteAheadLog.IDLE_AGES; period++) {
+        for (int period = 0; period < WalExpiry.IDLE_AGES; period++) {
             passPeriod();
         }
         assertThat(disk.operations()).isEqualTo(before);
@@ -247,7 +247,7 @@ final class WalRetirementTest {
     void shouldPauseItsSyncsForElectionsButNotForever(int votes) throws IOException {
         GroupLogFiles files = create(open(), GROUP, List.of(new FileWrite("0.log", 0, ByteBuffer.allocate(1))));
         Duration step = WalReclaimer.ELECTION_PAUSE.dividedBy(2);
-        pass(WriteAheadLog.FILE_AGE_MAX.minus(step));
+        pass(WalExpiry.FILE_AGE_MAX.minus(step));
 
         int steps = 0;
         for (; !hasFiles(GROUP) && steps < 100; steps++) {
@@ -325,7 +325,7 @@ final class WalRetirementTest {
         files.markDeleting();
         files.close();
         wal.discard(GROUP);
-        pass(WriteAheadLog.ERASE_DELAY);
+        pass(WalExpiry.ERASE_DELAY);
 
         assertThat(hasFiles(GROUP)).isFalse();
         assertThat(disk.list(WAL)).isEmpty();

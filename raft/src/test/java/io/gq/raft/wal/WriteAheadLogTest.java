@@ -197,7 +197,7 @@ final class WriteAheadLogTest {
     void shouldDeleteAFileThatNeverFills() throws IOException {
         open(1 << 20).appendNow(record(GROUP), SYNCS);
 
-        scheduler.advance(WriteAheadLog.FILE_AGE_MAX);
+        scheduler.advance(WalExpiry.FILE_AGE_MAX);
         runTasks();
 
         assertThat(disk.list(DIRECTORY)).isEmpty();
@@ -229,7 +229,7 @@ final class WriteAheadLogTest {
     @Test
     void shouldKeepAFileWithManyGroupsLonger() throws IOException {
         WriteAheadLog wal = open(1 << 20);
-        for (int group = 0; group < WriteAheadLog.GROUPS_PER_AGE; group++) {
+        for (int group = 0; group < WalExpiry.GROUPS_PER_AGE; group++) {
             CompletableFuture<?> unused = wal.append(List.of(record(new GroupId(new UUID(1, group)))), SYNCS);
         }
         runTasks();
@@ -255,7 +255,7 @@ final class WriteAheadLogTest {
     }
 
     private void passPeriod() {
-        scheduler.advance(WriteAheadLog.FILE_AGE_MAX);
+        scheduler.advance(WalExpiry.FILE_AGE_MAX);
         runTasks();
     }
 
@@ -265,7 +265,7 @@ final class WriteAheadLogTest {
         wal.appendNow(record(GROUP), SYNCS);
 
         wal.discard(GROUP);
-        scheduler.advance(WriteAheadLog.ERASE_DELAY);
+        scheduler.advance(WalExpiry.ERASE_DELAY);
         runTasks();
 
         assertThat(disk.list(DIRECTORY)).isEmpty();
