@@ -37,7 +37,7 @@ final class NodeUtilization {
     }
 
     void start() {
-        QuietScan scan = new QuietScan(state.images(), state.leaders(), state.hosted());
+        QuietScan scan = new QuietScan(state.hosted());
         runtime.scheduler().every(RATE_INTERVAL, () -> {
             produceRate.sample();
             if (scan.isDue(corruptLately == 0)) {

@@ -25,6 +25,11 @@ public final class QuietScan {
                 () -> hosted.all().size());
     }
 
+    /** For a scan whose result may always be a few turns old. */
+    public QuietScan(HostedPartitions hosted) {
+        this(() -> 0, () -> hosted.all().size());
+    }
+
     QuietScan(LongSupplier version, IntSupplier replicas) {
         this.version = version;
         this.replicas = replicas;

@@ -224,7 +224,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         turns.wakeUpOnLoop();
     }
 
-    /** These come on another connection's event loop. */
+    /** As {@link #deliver}, in a task of its own. Any thread. */
     private void deliverLater(Object event) {
         inbox.add(event);
         notifyLogAppender();
@@ -422,7 +422,8 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
             @Override
             public void failed(IOException cause) {
-                deliver(new Failure(sent, cause));
+                // A broker that starts or dies fails thousands at once, which must not keep the loop from its sockets.
+                deliverLater(new Failure(sent, cause));
             }
         });
     }
@@ -540,7 +541,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (!window.isCurrent(sent)) {
             return;
         }
-        if (window.failures() == 0) {
+        if (window.failures() == 0 && !(cause instanceof NotOpenException)) {
             LOG.info(
                     "append failed, sending again follower={} cause={}",
                     getFollower().getName(),
