@@ -80,9 +80,9 @@ case ${JVM_RECORDING:-}${GQ_JAVA_OPTS:-} in
     if [ "$module" = cli ]; then
       . "$home/bin/class-archive.sh"
       gq_find_archive "$home" "$built" || archive=
-    elif [ "$module" = broker ]; then
+    elif [ "$main" = io.gq.broker.Main ]; then # the JVM rejects these, on standard output, for a program with other options
       cache=${CACHE_DIRECTORY:-$built}/gq-broker.aot
-      if [ "$main" = io.gq.broker.Main ] && [ "$JAVA_MAJOR" -ge 25 ] && gq_of_this_build "$cache" "$built"; then
+      if [ "$JAVA_MAJOR" -ge 25 ] && gq_of_this_build "$cache" "$built"; then
         archive=$cache
       elif gq_of_this_build "$built/gq-broker-$JAVA_MAJOR.jsa" "$built"; then
         archive=$built/gq-broker-$JAVA_MAJOR.jsa

@@ -58,9 +58,13 @@ class LaunchersTest {
     @Test
     void shouldKeepTheLogOutOfTheReportOfAnOfflineCheck() throws Exception {
         Installation gq = Installation.at(dir.resolve("gq"));
+        Path archive = Files.createFile(gq.home().resolve("broker/target/gq-broker-25.jsa"));
+        Files.setLastModifiedTime(archive, FileTime.from(Instant.now().plusSeconds(60)));
 
         assertThat(gq.run(Map.of(), "bin/gq-admin", "verify", "--data-dir", "data"))
-                .contains("-Dgq.log.level=OFF");
+                .contains("-Dgq.log.level=OFF")
+                .as("the JVM would complain about the broker's archive")
+                .noneMatch(argument -> argument.startsWith("-XX:SharedArchiveFile"));
     }
 
     @Test
