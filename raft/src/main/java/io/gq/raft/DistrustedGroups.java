@@ -10,6 +10,7 @@ import io.gq.core.replication.Entry;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.PayloadExtent;
+import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.LogSalvage;
 import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.wal.WriteAheadLog;
@@ -159,6 +160,10 @@ public final class DistrustedGroups implements GroupTrust {
         try {
             wal.restoreIfAbandoned(group);
             Path current = directory.apply(group).resolve("current");
+            if (!files.isDirectory(current) || !Directories.holdsFiles(files, current)) {
+                throw new DamagedReplicaException("the replica has no Raft files in " + current
+                        + ", because they were deleted or it was stored only in a damaged write-ahead log");
+            }
             LogSalvage salvage = LogSalvage.of(files, current, entryBytesMax);
             PayloadExtent extent = usableExtent(group, salvage, payloads);
             LogPosition last = extent.endIndex() - 1 <= extent.checkpoint().index()

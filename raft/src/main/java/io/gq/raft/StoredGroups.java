@@ -60,6 +60,17 @@ public final class StoredGroups {
         return all;
     }
 
+    /** Counts the groups that {@link #unregistered} would return, without reading the write-ahead log. */
+    public long unregisteredCount() {
+        Path groups = directory.resolve("groups");
+        Path registry = directory.resolve("registry");
+        return files.isDirectory(groups)
+                ? Directories.list(files, groups).stream()
+                        .filter(group -> !files.exists(registry.resolve(String.valueOf(group.getFileName()))))
+                        .count()
+                : 0;
+    }
+
     /** Returns the number of records in the write-ahead log. A clean stop with enough time leaves only those of empty replicas. */
     public int walRecords() throws IOException, DamagedReplicaException {
         return backlog().records();

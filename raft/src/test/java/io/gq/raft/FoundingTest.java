@@ -202,9 +202,10 @@ final class FoundingTest {
             assertThat(snapshot.position().index()).isOne();
         }
         crash(first);
-        assertThat(new StoredGroups(DISK, first.home.resolve("raft"), Feature.LEVEL_KNOWN, RaftConfig.partitions())
-                        .unregistered())
-                .containsExactly(group);
+        StoredGroups stored =
+                new StoredGroups(DISK, first.home.resolve("raft"), Feature.LEVEL_KNOWN, RaftConfig.partitions());
+        assertThat(stored.unregistered()).containsExactly(group);
+        assertThat(stored.unregisteredCount()).isOne();
     }
 
     @Test

@@ -168,7 +168,9 @@ public final class DataDirVerification {
             }
             return groups.unregistered();
         } catch (DamagedReplicaException | IOException e) {
-            found("wal", place, "", List.of(String.valueOf(e.getMessage())));
+            long onlyLogged = groups.unregisteredCount();
+            String extent = onlyLogged == 0 ? "" : "; replicas that were stored only there: " + onlyLogged;
+            found("wal", place, "", List.of(e.getMessage() + extent));
             return Set.of();
         }
     }
