@@ -7,6 +7,7 @@
 
   <include resource="logback/${gq.log.appender:-stdout-text}.xml"/>
 
+  <turboFilter class="io.gq.broker.config.RoutineWarnings"/>
   <logger name="org.apache.ratis" level="${gq.log.level.ratis:-WARN}"/>
   <!-- warns of every stream a peer ends, also in a graceful stop -->
   <logger name="org.apache.ratis.grpc.server.GrpcServerProtocolService" level="ERROR"/>

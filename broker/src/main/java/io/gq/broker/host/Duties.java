@@ -3,6 +3,7 @@ package io.gq.broker.host;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.machine.PartitionStateMachine;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The duties of one kind, one for each led partition. Every event only queues a partition; its run then compares the duty with the current
@@ -109,12 +111,17 @@ public final class Duties<D extends LeaderDuty> {
     }
 
     void wakeAll() {
+        Set<GroupId> due = new LinkedHashSet<>(open.keySet());
         for (HostedPartition replica : env.hosted().all()) {
-            if (leads(replica) && !open.containsKey(replica.id())) {
-                wake(replica.id());
+            if (leads(replica)) {
+                due.add(replica.id());
             }
         }
-        open.keySet().forEach(this::wake);
+        if (stopped) {
+            due.forEach(this::wake);
+        } else {
+            wake(due);
+        }
     }
 
     void metadataChanged(Set<GroupId> concerned) {
@@ -155,7 +162,9 @@ public final class Duties<D extends LeaderDuty> {
             try {
                 update(group);
             } catch (BrokerException e) {
-                LOG.warn("leader duty postponed duty={} group={} cause={}", name, group, e.toString());
+                // A starting broker is not ready in any of its partitions.
+                LOG.atLevel(e.code() == ErrorCode.NOT_READY ? Level.DEBUG : Level.WARN)
+                        .log("leader duty postponed duty={} group={} cause={}", name, group, e.toString());
                 retry(group);
             } catch (RuntimeException | Error e) {
                 LOG.error("leader duty failed duty={} group={}", name, group, e);

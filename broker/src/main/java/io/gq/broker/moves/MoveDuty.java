@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,8 @@ public final class MoveDuty {
     private final RetryingTask beginning;
     private final Map<GroupId, RetryingTask> steps = new ConcurrentHashMap<>();
     private volatile List<PartitionImage> moving = List.of();
-    private Scheduler.Cancellable ticking = () -> {};
+    private Scheduler.@Nullable Cancellable ticking; // guarded by this
+    private boolean stopped; // guarded by this
 
     /** @param propose completes once this broker's image shows the command */
     public MoveDuty(
@@ -72,12 +74,28 @@ public final class MoveDuty {
     }
 
     public void start() {
-        state.images().onImage(image -> moving = moving(image));
-        ticking = runtime.scheduler().every(INTERVAL, this::tick);
+        state.images().onImage(image -> {
+            moving = moving(image);
+            adjustTicking();
+        });
+    }
+
+    /** An idle broker must not wake up for moves that do not exist. */
+    private synchronized void adjustTicking() {
+        boolean needed = !stopped && !(moving.isEmpty() && steps.isEmpty());
+        if (needed && ticking == null) {
+            ticking = runtime.scheduler().every(INTERVAL, this::tick);
+        } else if (!needed && ticking != null) {
+            ticking.cancel();
+            ticking = null;
+        }
     }
 
     public void stop() {
-        ticking.cancel();
+        synchronized (this) {
+            stopped = true;
+            adjustTicking();
+        }
         beginning.stop();
         steps.values().forEach(RetryingTask::stop);
     }
@@ -97,6 +115,7 @@ public final class MoveDuty {
         if (waiting && leadsController()) {
             beginning.ask();
         }
+        adjustTicking();
     }
 
     private RetryingTask stepTask(GroupId group) {

@@ -57,6 +57,20 @@ class LoggingSetupTest {
     }
 
     @Test
+    void shouldWarnOfTwoLeadersInATermButNotOfAFormerOne() throws IOException {
+        LoggingSetup.apply(config("text"));
+        var ratis = LoggerFactory.getLogger("org.apache.ratis.some");
+        ratis.warn("{}: Failed to recognize {} as leader for {} since peerTerm = {} < currentTerm = {}", 1, 2, 3, 4, 5);
+        ratis.warn("{}: Failed to recognize {} as leader for {} since current leader is {}", 1, 2, 3, 4);
+
+        assertThat(Files.readString(dir.resolve("broker.log")).lines())
+                .singleElement()
+                .asString()
+                .contains("current leader");
+        assertNoTrouble();
+    }
+
+    @Test
     void shouldWriteOneJsonObjectALineWhenAsked() throws IOException {
         LoggingSetup.apply(config("json"));
         LoggerFactory.getLogger("io.gq.some").warn("a line key={}", 1);
