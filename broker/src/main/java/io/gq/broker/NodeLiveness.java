@@ -179,7 +179,7 @@ final class NodeLiveness {
     private void reconnect(NodeId node) {
         host.rafts().forEach(raft -> raft.reconnect(node));
         cluster.clients().reconnect(node);
-        heartbeats.beatSoon();
+        heartbeats.reconnected(node);
     }
 
     /** Includes nodes that have not joined yet. */

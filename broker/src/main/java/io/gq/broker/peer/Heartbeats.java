@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,15 +71,13 @@ public final class Heartbeats {
     private final LongSupplier nanoClock;
     private final Duration interval;
     private final Duration silence;
-    private final Set<NodeId> inFlight = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean soon = new AtomicBoolean();
+    private final AtomicBoolean news = new AtomicBoolean();
     private final long run;
     private final Map<NodeId, LastBeat> lastBeats = new HashMap<>(); // guarded by itself
     private long beats; // guarded by this
     private FollowerReport report = FollowerReport.NONE; // guarded by this
-
-    /** The last beat sent to each broker that takes changes. */
-    private final Map<NodeId, Sent> bases = new ConcurrentHashMap<>();
+    private final Map<NodeId, Recipient> recipients = new ConcurrentHashMap<>();
 
     private volatile long beatAtNanos;
     private volatile int groupsNamed;
@@ -88,6 +87,18 @@ public final class Heartbeats {
     private record LastBeat(long run, long beat, Map<GroupId, Long> terms, FollowerReport followers) {}
 
     private record Sent(long beat, FollowerReport followers) {}
+
+    /** One beat at a time is in flight to a broker. If one overtook another, both would have to be repeated as a complete one. */
+    private static final class Recipient {
+        /** The last beat that it has taken, if it takes changes. */
+        volatile @Nullable Sent base;
+
+        volatile boolean awaited;
+        volatile boolean owed;
+
+        /** It gets only the regular beats. Each would be a complete one, and during a failover there are many. */
+        volatile boolean unreachable;
+    }
 
     /**
      * @param run of this process, another one than its predecessor's
@@ -152,13 +163,23 @@ public final class Heartbeats {
 
     /** Something the others should know changed: beats within moments, once for many changes, and not again at once. */
     public void beatSoon() {
+        news.set(true);
+        schedule();
+    }
+
+    /** As {@link #beatSoon()}, without waiting for a response that may be stuck on the broker's former connection. */
+    public void reconnected(NodeId other) {
+        recipients.remove(other);
+        beatSoon();
+    }
+
+    private void schedule() {
         if (soon.compareAndSet(false, true)) {
             long sinceLast = nanoClock.getAsLong() - beatAtNanos;
             Duration apart = APART.plus(APART_PER_GROUP.multipliedBy(groupsNamed));
             Duration wait = AT_ONCE.plusNanos(Math.max(0, apart.toNanos() - sinceLast));
             scheduler.after(wait, () -> {
                 soon.set(false);
-                inFlight.clear();
                 beat(false);
             });
         }
@@ -171,6 +192,10 @@ public final class Heartbeats {
      */
     public boolean heard(HeartbeatRequest beat) {
         NodeId from = new NodeId(beat.getNodeId());
+        Recipient recipient = recipients.get(from);
+        if (recipient != null) {
+            recipient.unreachable = false;
+        }
         synchronized (lastBeats) {
             LastBeat last = lastBeats.get(from);
             boolean sameRun = last != null && last.run() == beat.getRun();
@@ -212,6 +237,7 @@ public final class Heartbeats {
     /** One at a time, so that what a beat says is never older than what the one before it said. */
     private synchronized void beat(boolean regular) {
         beatAtNanos = nanoClock.getAsLong();
+        boolean hasNews = news.getAndSet(false);
         Self now = self.get();
         if (regular) {
             report = ownFollowers.get();
@@ -230,22 +256,29 @@ public final class Heartbeats {
         now.leaderless().addTo(common);
         Sent sent = new Sent(beats, report);
         int named = claims.terms().size() / GROUPS_COMPARED_PER_NAMED;
-        for (NodeId other : others.get()) {
-            if (peers.endpoint(other, "grpc").isPresent() && inFlight.add(other)) {
-                HeartbeatRequest request = request(other, common.clone(), sent);
+        Set<NodeId> known = others.get();
+        recipients.keySet().retainAll(known);
+        for (NodeId other : known) {
+            Recipient recipient = recipients.computeIfAbsent(other, first -> new Recipient());
+            if (regular || (hasNews && !recipient.unreachable)) {
+                recipient.owed = true;
+            }
+            if (recipient.owed
+                    && !recipient.awaited
+                    && peers.endpoint(other, "grpc").isPresent()) {
+                HeartbeatRequest request = request(recipient.base, common.clone(), sent);
                 named = Math.max(
                         named,
                         request.getLedCount() / NEW_LEADERS_PER_NAMED
                                 + now.leaderless().size());
-                send(other, request, sent);
+                send(other, recipient, request, sent);
             }
         }
         groupsNamed = named;
         dropTheSilent();
     }
 
-    private HeartbeatRequest request(NodeId other, HeartbeatRequest.Builder request, Sent sent) {
-        Sent base = bases.replace(other, sent);
+    private HeartbeatRequest request(@Nullable Sent base, HeartbeatRequest.Builder request, Sent sent) {
         if (base != null && claims.addChanges(sent.beat() - base.beat(), request)) {
             sent.followers().addChangesTo(request, base.followers());
             return request.setBaseBeat(base.beat()).build();
@@ -255,19 +288,23 @@ public final class Heartbeats {
         return request.build();
     }
 
-    private void send(NodeId other, HeartbeatRequest request, Sent sent) {
+    private void send(NodeId other, Recipient recipient, HeartbeatRequest request, Sent sent) {
+        recipient.owed = false;
+        recipient.awaited = true;
         Reading own = new Reading(request.getWallClockMs(), nanoClock.getAsLong());
         CompletableFuture<HeartbeatResponse> answer =
                 clients.call(other, PeerGrpc.getHeartbeatMethod(), request, silence.toMillis());
         CompletableFuture<?> unused = answer.whenComplete((response, failure) -> {
-            if (failure == null && response.getTakesChanges()) {
-                if (request.getBaseBeat() == 0) {
-                    bases.putIfAbsent(other, sent);
-                }
-            } else if (bases.remove(other) != null && failure == null) {
-                beatSoon();
+            boolean taken = failure == null && response.getTakesChanges();
+            if (failure == null && !taken && request.getBaseBeat() != 0) {
+                recipient.owed = true;
             }
-            inFlight.remove(other);
+            recipient.unreachable = failure != null;
+            recipient.base = taken ? sent : null;
+            recipient.awaited = false;
+            if (recipient.owed) {
+                schedule();
+            }
             peers.endpoint(other, "grpc")
                     .ifPresent(endpoint -> clients.rejections().record(endpoint, failure));
             if (failure != null) {

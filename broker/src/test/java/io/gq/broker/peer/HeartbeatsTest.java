@@ -1,6 +1,7 @@
 package io.gq.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gq.broker.metadata.FollowerReport;
 import io.gq.broker.metadata.LeaderTable;
@@ -9,15 +10,27 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.time.ClockAgreement;
 import io.gq.proto.v1.BrokerLoad;
+import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.HeartbeatRequest;
+import io.gq.proto.v1.HeartbeatResponse;
 import io.gq.proto.v1.LedGroup;
+import io.gq.proto.v1.PeerGrpc;
 import io.gq.testing.ManualScheduler;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatsTest {
@@ -33,6 +46,9 @@ class HeartbeatsTest {
     private final Map<NodeId, Leaderless> leaderless = new HashMap<>();
     private final Map<NodeId, FollowerReport> followers = new HashMap<>();
     private final PeerTable peers = new PeerTable();
+    private final Set<NodeId> others = new HashSet<>();
+    private final PeerClients clients =
+            new PeerClients(peers, () -> 0, NettyConnector.forCalls(Runnable::run, Optional.empty()));
     private final Heartbeats heartbeats = new Heartbeats(
             ONE,
             "c",
@@ -41,8 +57,8 @@ class HeartbeatsTest {
                     HeartbeatRequest.newBuilder(), Leaderless.NONE, BrokerLoad.getDefaultInstance(), false),
             led,
             () -> FollowerReport.NONE,
-            Set::of,
-            new PeerClients(peers, () -> 0, NettyConnector.forCalls(Runnable::run, Optional.empty())),
+            () -> others,
+            clients,
             peers,
             leaders,
             leaderless::put,
@@ -50,7 +66,53 @@ class HeartbeatsTest {
             scheduler,
             () -> scheduler.clock().instant().toEpochMilli() * 1_000_000,
             Duration.ofMillis(500),
-            Duration.ofMillis(1500));
+            Duration.ofMinutes(1));
+
+    @Test
+    void shouldWaitForTheResponseAndThenSendOnlyWhatHasChangedMeanwhile() throws Exception {
+        BlockingQueue<Map.Entry<HeartbeatRequest, StreamObserver<HeartbeatResponse>>> calls =
+                new LinkedBlockingQueue<>();
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new PeerGrpc.PeerImplBase() {
+                    @Override
+                    public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> out) {
+                        calls.add(Map.entry(request, out));
+                    }
+                })
+                .build()
+                .start();
+        try (clients) {
+            others.add(TWO);
+            Endpoint endpoint = Endpoint.newBuilder()
+                    .setHost(InetAddress.getLoopbackAddress().getHostAddress())
+                    .setPort(server.getPort())
+                    .build();
+            peers.learn(TWO, Map.of("grpc", endpoint));
+            announce(FIRST);
+            var first = calls.poll(1, TimeUnit.MINUTES);
+            announce(SECOND);
+
+            first.getValue()
+                    .onNext(HeartbeatResponse.newBuilder().setTakesChanges(true).build());
+            first.getValue().onCompleted();
+
+            await().until(() -> {
+                scheduler.advance(Duration.ofMillis(20));
+                return !calls.isEmpty();
+            });
+            HeartbeatRequest next = calls.remove().getKey();
+            assertThat(next.getBaseBeat()).isEqualTo(first.getKey().getBeat());
+            assertThat(next.getLedList()).extracting(LedGroup::getGroupId).containsExactly(SECOND.toString());
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    private void announce(GroupId group) {
+        led.put(group, 5, 0);
+        heartbeats.beatSoon(group);
+        scheduler.advance(Duration.ofMillis(20));
+    }
 
     @Test
     void shouldKeepANewLeaderWhenAnOlderBeatComesLate() {
