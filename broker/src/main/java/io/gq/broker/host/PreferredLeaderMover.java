@@ -38,11 +38,6 @@ public final class PreferredLeaderMover {
     /** The rest after a failure is the delay, 16 times at most. */
     private static final int FAILURES_MAX = 5;
 
-    /** Reading every lag is costly, so for each this many leaders one tick goes on with the previous result, up to a limit. */
-    private static final int LEADERS_PER_SKIP = 200;
-
-    private static final int SKIPS_MAX = 9;
-
     /** A partition led here that another broker should lead. */
     public interface MisplacedLeader {
         TopicPartition name();
@@ -73,8 +68,12 @@ public final class PreferredLeaderMover {
     /** Those that had waited long enough at the last tick. */
     private final Queue<Map.Entry<Misplacement, MisplacedLeader>> due = new ArrayDeque<>();
 
+    private int misplacedCount;
+
+    /** Reading every lag is costly, so with many leaders most ticks continue with the previous result. */
+    private final QuietScan scan = new QuietScan(() -> 0, () -> misplacedCount);
+
     private boolean stopped;
-    private int skips;
     private int underWay;
     private int failures;
     private long failedAt;
@@ -117,9 +116,7 @@ public final class PreferredLeaderMover {
     }
 
     synchronized void tick() {
-        if (skips > 0) {
-            skips--;
-        } else {
+        if (scan.isDue(true)) {
             findDue();
         }
         moveDue();
@@ -128,7 +125,7 @@ public final class PreferredLeaderMover {
     private void findDue() {
         long now = nanoClock.getAsLong();
         List<MisplacedLeader> all = misplaced.get();
-        skips = Math.min(SKIPS_MAX, all.size() / LEADERS_PER_SKIP);
+        misplacedCount = all.size();
         Map<Misplacement, MisplacedLeader> ready = new HashMap<>();
         for (MisplacedLeader leader : all) {
             if (isReady(leader)) {
