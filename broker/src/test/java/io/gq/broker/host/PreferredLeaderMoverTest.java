@@ -94,6 +94,20 @@ class PreferredLeaderMoverTest {
     }
 
     @Test
+    void shouldReadTheLagsOfThousandsOfLeadersOnlyInEveryTenthTick() {
+        List<FakeLeader> all = IntStream.range(0, 2_000).mapToObj(this::leader).toList();
+
+        for (int tick = 0; tick < 20; tick++) {
+            mover.tick();
+        }
+        assertThat(all).allMatch(leader -> leader.lagReads == 2);
+
+        pass(DELAY);
+        mover.tick();
+        assertThat(moves(all)).isEqualTo(2);
+    }
+
+    @Test
     void shouldRestartTheDelayForATopicThatWasCreatedAgain() {
         assertDelayRestartsAfter(leader -> leader.group = new GroupId(new UUID(1, 0)));
     }
@@ -236,6 +250,7 @@ class PreferredLeaderMoverTest {
         private long term = 1;
         private NodeId preferred = OTHER;
         private long lag;
+        private int lagReads;
         private int moves;
         private CompletableFuture<Void> move = new CompletableFuture<>();
 
@@ -277,6 +292,7 @@ class PreferredLeaderMoverTest {
 
         @Override
         public long lag() {
+            lagReads++;
             return lag;
         }
 

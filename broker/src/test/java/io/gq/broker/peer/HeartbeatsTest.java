@@ -16,6 +16,8 @@ import io.gq.proto.v1.HeartbeatResponse;
 import io.gq.proto.v1.LedGroup;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.testing.ManualScheduler;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -49,24 +51,72 @@ class HeartbeatsTest {
     private final Set<NodeId> others = new HashSet<>();
     private final PeerClients clients =
             new PeerClients(peers, () -> 0, NettyConnector.forCalls(Runnable::run, Optional.empty()));
-    private final Heartbeats heartbeats = new Heartbeats(
-            ONE,
-            "c",
-            7,
-            () -> new Heartbeats.Self(
-                    HeartbeatRequest.newBuilder(), Leaderless.NONE, BrokerLoad.getDefaultInstance(), false),
-            led,
-            () -> FollowerReport.NONE,
-            () -> others,
-            clients,
-            peers,
-            leaders,
-            leaderless::put,
-            followers::put,
-            scheduler,
-            () -> scheduler.clock().instant().toEpochMilli() * 1_000_000,
-            Duration.ofMillis(500),
-            Duration.ofMinutes(1));
+    private final Heartbeats heartbeats = heartbeats(clients);
+
+    private Heartbeats heartbeats(PeerClients through) {
+        return new Heartbeats(
+                ONE,
+                "c",
+                7,
+                () -> new Heartbeats.Self(
+                        HeartbeatRequest.newBuilder(), Leaderless.NONE, BrokerLoad.getDefaultInstance(), false),
+                led,
+                () -> FollowerReport.NONE,
+                () -> others,
+                through,
+                peers,
+                leaders,
+                leaderless::put,
+                followers::put,
+                scheduler,
+                () -> scheduler.clock().instant().toEpochMilli() * 1_000_000,
+                Duration.ofMillis(500),
+                Duration.ofMinutes(1));
+    }
+
+    @Test
+    void shouldSendAnUnreachableBrokerOnlyTheRegularBeatsUntilItIsHeard() {
+        Unreachable connector = new Unreachable();
+        Heartbeats beats = heartbeats(new PeerClients(peers, () -> 0, connector));
+        others.add(TWO);
+        peers.learn(
+                TWO,
+                Map.of(
+                        "grpc",
+                        Endpoint.newBuilder().setHost("localhost").setPort(1).build()));
+        beats.start();
+
+        for (int i = 0; i < 60; i++) {
+            beats.beatSoon();
+            scheduler.advance(Duration.ofMillis(20));
+        }
+        assertThat(connector.calls)
+                .as("the first announcement and two regular beats")
+                .isEqualTo(3);
+
+        beats.heard(beat(40, 1));
+        beats.beatSoon();
+        scheduler.advance(Duration.ofMillis(20));
+        assertThat(connector.calls).isEqualTo(4);
+    }
+
+    /** Its channels are shut down, so each call fails at once, on the caller's thread. */
+    private static final class Unreachable implements Connector {
+        int calls;
+
+        @Override
+        public ManagedChannel connect(Endpoint endpoint) {
+            return NettyConnector.forCalls(Runnable::run, Optional.empty())
+                    .connect(endpoint)
+                    .shutdownNow();
+        }
+
+        @Override
+        public Deadline deadline(long timeoutMs) {
+            calls++;
+            return Deadline.after(timeoutMs, TimeUnit.MILLISECONDS);
+        }
+    }
 
     @Test
     void shouldWaitForTheResponseAndThenSendOnlyWhatHasChangedMeanwhile() throws Exception {

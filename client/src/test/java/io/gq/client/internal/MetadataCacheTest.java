@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.client.BrokerAddress;
 import io.gq.client.ClientConfig;
+import io.gq.client.fake.FakeBroker;
 import io.gq.client.fake.FakeCluster;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
@@ -109,6 +110,29 @@ class MetadataCacheTest {
         }
 
         assertThat(draws).hasValueLessThan(LOOKUPS / 2);
+    }
+
+    @Test
+    void shouldWaitLongerForTheMetadataOfALargeTopicBeforeAskingAnotherBroker() {
+        cluster.createTopic("large", 10_000);
+        metadata.topicNow("large", TIMEOUT).join();
+        long before = metadataCalls();
+        cluster.brokers().forEach(FakeBroker::freeze);
+        long startNanos = System.nanoTime();
+
+        CompletableFuture<TopicView> lookup = metadata.topicNow("large", TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> metadataCalls() >= before + 3);
+
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(900));
+        cluster.brokers().forEach(FakeBroker::unfreeze);
+        assertThat(lookup.join().partitions()).hasSize(10_000);
+    }
+
+    private long metadataCalls() {
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.calls().stream())
+                .filter("Metadata"::equals)
+                .count();
     }
 
     private static void assertUnknown(CompletableFuture<?> lookup) {

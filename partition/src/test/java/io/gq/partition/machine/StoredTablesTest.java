@@ -114,6 +114,19 @@ class StoredTablesTest {
     }
 
     @Test
+    void shouldNotCheckpointThousandsOfPartitionsAfterAFewEntriesEach() throws IOException {
+        CheckpointScheduler scheduler = new CheckpointScheduler(new TableMemory(1 << 30, () -> {}), Runnable::run);
+        List<DirectGroup> groups = new ArrayList<>();
+        for (int i = 0; i < 1_500; i++) {
+            groups.add(replica(scheduler));
+        }
+
+        groups.forEach(group -> append(group, 25));
+
+        assertThat(groups).allMatch(group -> group.machine.checkpointed().equals(LogPosition.NONE));
+    }
+
+    @Test
     void shouldCheckpointOnRequestWithoutAnotherEntry() throws IOException {
         DirectGroup group = replica(prompt);
         append(group, 3);
