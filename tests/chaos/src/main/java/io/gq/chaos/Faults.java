@@ -6,6 +6,7 @@ import io.gq.testing.history.CheckResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Makes what carries out each kind. */
@@ -17,6 +18,8 @@ final class Faults {
     private final boolean spaced;
     private final @Nullable IdlePeriods idle;
     private final List<QuorumCheck.Observation> quorums = new ArrayList<>();
+    private final AtomicInteger churnedTopics = new AtomicInteger();
+    private boolean churned;
 
     Faults(Testbed testbed, Load load, Set<RunOption> options) {
         this.spaced = !options.isEmpty();
@@ -28,13 +31,18 @@ final class Faults {
 
     /** A new one for each injection. */
     Fault of(FaultKind kind) {
+        churned |= kind == FaultKind.TOPIC_CHURN;
         Fault fault = idle == null ? create(kind) : idle.before(kind, create(kind));
         return spaced ? new SpacedFault(fault, new Recovery(testbed)) : fault;
     }
 
     /** Checks what the faults observed while they held. Call it once, after the last one. */
     CheckResult finish() {
-        return QuorumCheck.run(quorums).and(idle == null ? CheckResult.CLEAN : idle.finish());
+        CheckResult.Builder churn = new CheckResult.Builder();
+        if (churned) {
+            churn.expectSome("topics that topic-churn has created", churnedTopics.get());
+        }
+        return QuorumCheck.run(quorums).and(churn.build()).and(idle == null ? CheckResult.CLEAN : idle.finish());
     }
 
     private Fault create(FaultKind kind) {
@@ -81,7 +89,7 @@ final class Faults {
             case PARTITION_QUORUM -> new QuorumFault(testbed, victims, load, quorums::add, true);
             case REPLACE -> new ReplaceFault(testbed, false);
             case REPLACE_KILL -> new ReplaceFault(testbed, true);
-            case TOPIC_CHURN -> new TopicChurnFault(testbed);
+            case TOPIC_CHURN -> new TopicChurnFault(testbed, churnedTopics);
         };
     }
 

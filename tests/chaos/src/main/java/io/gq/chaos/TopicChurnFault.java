@@ -16,13 +16,14 @@ final class TopicChurnFault implements Fault {
     private static final Duration STOP = Duration.ofSeconds(30);
 
     private final Topics topics;
-    private final AtomicInteger made = new AtomicInteger();
-    private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger made;
     private @Nullable Thread thread;
     private volatile boolean stopping;
 
-    TopicChurnFault(Testbed testbed) {
+    /** @param made counts the created topics of the whole run, because one injection may fall entirely into the absence of a broker */
+    TopicChurnFault(Testbed testbed, AtomicInteger made) {
         this.topics = new Topics(testbed.cluster());
+        this.made = made;
     }
 
     @Override
@@ -52,14 +53,12 @@ final class TopicChurnFault implements Fault {
         try {
             step.run();
         } catch (RuntimeException | AssertionError e) {
-            refused.incrementAndGet();
             if (!stopping) {
                 Pause.of(Duration.ofMillis(100));
             }
         }
     }
 
-    /** @throws IllegalStateException where no topic could be made at all */
     @Override
     public void heal() {
         stopping = true;
@@ -71,9 +70,6 @@ final class TopicChurnFault implements Fault {
             running.join(STOP.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-        if (made.get() == 0) {
-            throw new IllegalStateException("no topic could be made, " + refused + " calls were refused");
         }
     }
 }
