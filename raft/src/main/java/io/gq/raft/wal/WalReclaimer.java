@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,9 @@ final class WalReclaimer {
 
     /** Whether a group has opened with the records of an earlier process since the last look at their files. */
     private final AtomicBoolean resuming = new AtomicBoolean();
+
+    /** Replays that wait for the monitor. */
+    private final AtomicInteger readers = new AtomicInteger();
 
     private volatile long votedAtNanos;
     private volatile boolean closed;
@@ -140,8 +144,11 @@ final class WalReclaimer {
             }
             List<WalPart> sealed =
                     parts.stream().filter(other -> !wal.isActive(other)).toList();
-            boolean mayPause = pauses < ELECTION_PAUSES_MAX && part.file.endPosition() < setup.fileBytes();
-            if (!new WalRetirement(wal, setup, part, sealed).run(() -> closed || (mayPause && yieldsToElections()))) {
+            boolean full = part.file.endPosition() >= setup.fileBytes();
+            boolean mayPause = pauses < ELECTION_PAUSES_MAX && !full;
+            long startNanos = setup.nanoClock().getAsLong();
+            if (!new WalRetirement(wal, setup, part, sealed)
+                    .run(() -> closed || (mayPause && yieldsToElections()), () -> full || isUrgent(startNanos))) {
                 pauses++;
                 if (!wal.isStopping()) {
                     setup.scheduler().after(ELECTION_PAUSE, this::runSoon);
@@ -161,6 +168,14 @@ final class WalReclaimer {
         }
     }
 
+    /** Whether the deletion that began at that time has taken a whole period, or keeps something waiting. */
+    private boolean isUrgent(long startNanos) {
+        return setup.nanoClock().getAsLong() - startNanos >= WalExpiry.FILE_AGE_MAX.toNanos()
+                || parts.size() > 2
+                || readers.get() > 0
+                || wal.isStopping();
+    }
+
     private boolean yieldsToElections() {
         return setup.nanoClock().getAsLong() - votedAtNanos < ELECTION_PAUSE.toNanos()
                 && !wal.isStopping()
@@ -168,7 +183,16 @@ final class WalReclaimer {
     }
 
     /** Returns a group's records in all files, none of which is deleted meanwhile. */
-    synchronized WalReplay read(GroupId group) throws IOException {
+    WalReplay read(GroupId group) throws IOException {
+        readers.incrementAndGet();
+        try {
+            return readAllFiles(group);
+        } finally {
+            readers.decrementAndGet();
+        }
+    }
+
+    private synchronized WalReplay readAllFiles(GroupId group) throws IOException {
         WalReplay replay = new WalReplay(setup, group);
         for (WalPart part : parts) {
             if (wal.isActive(part)) { // only for the file that can change, because it delays all groups

@@ -3,10 +3,11 @@ package io.gq.raft.wal;
 import io.gq.core.GroupId;
 import io.gq.raft.wal.WriteAheadLog.Member;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -45,10 +46,11 @@ final class WalRetirement implements WriteAheadLog.Carrier {
      * Returns false if it has paused. Another instance continues with the remaining groups.
      *
      * @param pause asked before each group's sync, by any thread
+     * @param urgent until then, the groups sync one at a time, because many syncs at once delay the appends
      */
-    boolean run(BooleanSupplier pause) throws IOException {
+    boolean run(BooleanSupplier pause, BooleanSupplier urgent) throws IOException {
         Map<GroupId, Member> members = new LinkedHashMap<>(part.members);
-        List<GroupId> syncing = new ArrayList<>();
+        Queue<GroupId> syncing = new ArrayDeque<>();
         members.values().removeIf(Member.SYNCED::equals);
         members.forEach((group, member) -> {
             if (budgetBytes <= 0 || !member.carry(this)) {
@@ -60,14 +62,18 @@ final class WalRetirement implements WriteAheadLog.Carrier {
         });
         awaitCopies(members, syncing);
         AtomicBoolean paused = new AtomicBoolean();
-        Parallel.forEach(syncing, setup.background(), group -> {
+        Parallel.Action<GroupId> sync = group -> {
             if (pause.getAsBoolean()) {
                 paused.set(true);
             } else {
                 members.get(group).sync();
                 covered(group, members.get(group));
             }
-        });
+        };
+        while (!syncing.isEmpty() && !urgent.getAsBoolean()) {
+            sync.run(syncing.remove());
+        }
+        Parallel.forEach(syncing, setup.background(), sync);
         return !paused.get();
     }
 
@@ -80,7 +86,7 @@ final class WalRetirement implements WriteAheadLog.Carrier {
         return budgetBytes >= 0;
     }
 
-    private void awaitCopies(Map<GroupId, Member> members, List<GroupId> syncing) {
+    private void awaitCopies(Map<GroupId, Member> members, Queue<GroupId> syncing) {
         queued.forEach((group, logged) -> {
             if (wal.await(logged)) {
                 covered(group, members.get(group));

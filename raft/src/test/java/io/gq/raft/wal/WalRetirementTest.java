@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
@@ -27,6 +28,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +44,7 @@ final class WalRetirementTest {
     private FaultyFiles disk = new FaultyFiles(1);
     private int featureLevel = Feature.LEVEL_KNOWN;
     private long nanos;
+    private int backgroundTasks;
     private long fileBytes = 1 << 20;
 
     private WriteAheadLog open() throws IOException {
@@ -58,7 +61,10 @@ final class WalRetirementTest {
                 scheduler,
                 tasks::add,
                 tasks::add,
-                tasks::add));
+                task -> {
+                    backgroundTasks++;
+                    tasks.add(task);
+                }));
     }
 
     private GroupLogFiles create(WriteAheadLog wal, GroupId group, List<FileWrite> payloads) throws IOException {
@@ -118,6 +124,48 @@ final class WalRetirementTest {
         assertThat(RaftLogFiles.readVote(disk, directory)).isEqualTo(VOTE);
         assertThat(RaftLogFiles.verify(disk, directory, 1_000, endIndex).endIndex())
                 .isEqualTo(endIndex);
+    }
+
+    @Test
+    void shouldSyncTheGroupsOfAnOldFileOneAtATime() throws Exception {
+        List<GroupId> groups = writeToManyGroups(open());
+
+        passPeriod();
+
+        assertThat(hasFiles(groups.get(groups.size() - 1))).isTrue();
+        assertThat(backgroundTasks).as("the expiry and the deletion").isEqualTo(2);
+    }
+
+    @Test
+    void shouldSyncTheGroupsOfAFullFileTogether() throws Exception {
+        fileBytes = 64 << 10;
+        WriteAheadLog wal = open();
+        GroupLogFiles busy = create(wal, new GroupId(new UUID(3, 0)), List.of());
+        List<GroupId> groups = writeToManyGroups(wal);
+
+        var unused = busy.append(entry(1, command((int) fileBytes)), 1, List.of());
+        runTasks();
+
+        assertThat(hasFiles(groups.get(groups.size() - 1))).isTrue();
+        assertThat(backgroundTasks).as("the deletion and seven helpers").isEqualTo(8);
+    }
+
+    private List<GroupId> writeToManyGroups(WriteAheadLog wal) throws IOException {
+        List<GroupId> groups = new ArrayList<>();
+        for (int number = 0; number < 64; number++) {
+            groups.add(new GroupId(new UUID(2, number)));
+            var unused = create(wal, groups.get(number), List.of()).append(entry(1, command(1)), 1, List.of());
+        }
+        runTasks();
+        pass(WalReclaimer.ELECTION_PAUSE);
+        backgroundTasks = 0;
+        return groups;
+    }
+
+    private static LogEntryProto.Builder command(int bytes) {
+        return LogEntryProto.newBuilder()
+                .setStateMachineLogEntry(
+                        StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(new byte[bytes])));
     }
 
     @Test
