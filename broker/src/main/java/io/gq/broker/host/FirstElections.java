@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -25,6 +26,8 @@ public final class FirstElections {
     static final Duration TURN = Duration.ofSeconds(1);
     /** So many turns has a replica that is known to be made: on a busy machine its election takes its time. */
     static final int TURNS_OF_THE_PRESENT = 3;
+    /** Up to this many further turns go to a preferred leader that is still creating other replicas. */
+    static final int EXTRA_TURNS_MAX = 30;
     /** Below the shortest timeout of a group that never had a leader. */
     private static final Duration LOOK = Duration.ofMillis(100);
 
@@ -47,6 +50,7 @@ public final class FirstElections {
         final Replica replica;
         boolean stood;
         boolean preferredIsThere;
+        int extraTurns;
         int looks;
 
         Waiting(List<NodeId> members, boolean voted, Replica replica) {
@@ -61,6 +65,10 @@ public final class FirstElections {
     private final Executor disk;
     private final Map<GroupId, Waiting> waiting = new HashMap<>();
     private final Map<NodeId, Leaderless> told = new HashMap<>();
+
+    /** For each broker, how many of its reports have named a new group. */
+    private final Map<NodeId, Long> progress = new HashMap<>();
+
     private boolean looking;
 
     /** @param disk runs the elections, which wait for the disk and would hold up the scheduler's heartbeats */
@@ -86,18 +94,48 @@ public final class FirstElections {
         } else {
             scheduler.after(TURN.multipliedBy(turn), () -> takeTurn(group, turn));
         }
-        if (!looking) {
-            looking = true;
-            look();
-        }
+        lookSoon();
     }
 
     private synchronized void takeTurn(GroupId group, int turn) {
         Waiting made = waiting.get(group);
         if (made != null && made.preferredIsThere) {
-            scheduler.after(TURN.multipliedBy((TURNS_OF_THE_PRESENT - 1L) * turn), () -> standWhereItCanWin(group));
+            awaitPreferred(group, made, TURN.multipliedBy((TURNS_OF_THE_PRESENT - 1L) * turn), turn);
         } else {
             standWhereItCanWin(group);
+        }
+    }
+
+    /** With a large topic, one broker can be many seconds behind the others. A campaign would then collide with its first term. */
+    private synchronized void awaitPreferred(GroupId group, Waiting made, Duration delay, int turn) {
+        long before = progressOfPreferred(made);
+        scheduler.after(delay, () -> {
+            if (!extend(group, made, before, turn)) {
+                standWhereItCanWin(group);
+            }
+        });
+    }
+
+    private synchronized boolean extend(GroupId group, Waiting made, long progressBefore, int turn) {
+        if (!made.equals(waiting.get(group))
+                || progressOfPreferred(made) == progressBefore
+                || made.extraTurns++ == EXTRA_TURNS_MAX) {
+            return false;
+        }
+        made.looks = 0;
+        lookSoon();
+        awaitPreferred(group, made, TURN.multipliedBy(turn), turn);
+        return true;
+    }
+
+    private long progressOfPreferred(Waiting made) {
+        return progress.getOrDefault(made.members.get(0), 0L);
+    }
+
+    private void lookSoon() {
+        if (!looking) {
+            looking = true;
+            look();
         }
     }
 
@@ -122,7 +160,10 @@ public final class FirstElections {
             told.remove(from);
             return;
         }
-        told.put(from, leaderless);
+        Leaderless before = Objects.requireNonNullElse(told.put(from, leaderless), Leaderless.NONE);
+        if (!before.containsAll(leaderless)) {
+            progress.merge(from, 1L, Long::sum);
+        }
         waiting.forEach((group, made) -> {
             NodeId preferred = made.members.get(0);
             made.preferredIsThere |= preferred.equals(from); // it may still be creating this group

@@ -37,6 +37,10 @@ public record Leaderless(Set<GroupId> unvoted, Set<GroupId> voted) {
         return voted.contains(group) || unvoted.contains(group);
     }
 
+    public boolean containsAll(Leaderless other) {
+        return voted.containsAll(other.voted) && unvoted.containsAll(other.unvoted);
+    }
+
     public int size() {
         return unvoted.size() + voted.size();
     }

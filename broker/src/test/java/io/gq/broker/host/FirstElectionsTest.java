@@ -89,6 +89,46 @@ class FirstElectionsTest {
     }
 
     @Test
+    void shouldWaitForAPreferredLeaderThatIsStillCreatingOtherReplicas() {
+        FirstElections elections = waitingForThePreferred();
+
+        reportNewGroups(elections, 10);
+        int putOffs = replica.putOffs;
+        scheduler.advance(Duration.ofMillis(500));
+        assertThat(replica.stood).isZero();
+        assertThat(replica.putOffs).isGreaterThan(putOffs);
+
+        for (int turn = 0; turn < 2; turn++) {
+            elections.heard(ONE, unvoted(new GroupId(new UUID(3, 9)))); // the same group again is no progress
+            scheduler.advance(FirstElections.TURN);
+        }
+        scheduler.runDue();
+        assertThat(replica.stood).isOne();
+    }
+
+    @Test
+    void shouldNotWaitForeverForAPreferredLeaderThatCreatesOnlyOtherReplicas() {
+        reportNewGroups(waitingForThePreferred(), FirstElections.TURNS_OF_THE_PRESENT + FirstElections.EXTRA_TURNS_MAX);
+        scheduler.runDue();
+
+        assertThat(replica.stood).isOne();
+    }
+
+    private FirstElections waitingForThePreferred() {
+        FirstElections elections = elections(TWO);
+        elections.created(GROUP, MEMBERS, false, replica);
+        elections.heard(THREE, unvoted(GROUP));
+        return elections;
+    }
+
+    private void reportNewGroups(FirstElections elections, int turns) {
+        for (int turn = 0; turn < turns; turn++) {
+            elections.heard(ONE, unvoted(new GroupId(new UUID(3, turn))));
+            scheduler.advance(FirstElections.TURN);
+        }
+    }
+
+    @Test
     void shouldPutOffRaftsOwnElectionsForAWhileAndUntilThereIsALeader() {
         FirstElections elections = elections(THREE);
         elections.created(GROUP, MEMBERS, false, replica);
