@@ -113,6 +113,11 @@ final class NodeHosting {
                 state.hosted(),
                 state.leaders(),
                 liveness.firstElections,
+                replica -> {
+                    if (state.newPartitions().contains(replica.id())) {
+                        state.catchUp().founded(replica.group(), replica::hasApplied);
+                    }
+                },
                 liveness.heartbeats::beatSoon,
                 repair::damaged);
         reconciler = new PartitionReconciler(

@@ -21,7 +21,6 @@ import io.gq.raft.GroupHost;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 
 /** How this node and the other brokers watch each other: heartbeats report their state, and the mesh starts elections when one fails. */
@@ -36,7 +35,10 @@ final class NodeLiveness {
     /** Within it a machine that has started with a wrong clock has asked a time server. */
     private static final Duration CLOCK_SETTLING = Duration.ofMinutes(5);
 
-    private static final Duration CLOCK_INTERVAL = Duration.ofMillis(100);
+    private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(1);
+
+    /** Until the first reading, there is no steady time to continue from. */
+    private static final Duration FIRST_CLOCK_INTERVAL = Duration.ofMillis(100);
 
     final FirstElections firstElections;
     final Heartbeats heartbeats;
@@ -142,7 +144,6 @@ final class NodeLiveness {
         mesh.start();
         host.rafts().forEach(raft -> raft.judgeBrokersBy(mesh::health));
         followClock();
-        runtime.scheduler().every(CLOCK_INTERVAL, this::followClock);
     }
 
     /**
@@ -151,9 +152,8 @@ final class NodeLiveness {
      */
     private void followClock() {
         boolean alone = cluster.roster().voters().stream().allMatch(runtime.node()::equals);
-        if (alone || !otherBrokers().isEmpty()) {
-            OptionalLong unused = time.steadyMs();
-        }
+        boolean read = (alone || !otherBrokers().isEmpty()) && time.steadyMs().isPresent();
+        runtime.scheduler().after(read ? CLOCK_INTERVAL : FIRST_CLOCK_INTERVAL, this::followClock);
     }
 
     /** Tells the others to treat this node as failed, as it soon will be. Heartbeats continue. */

@@ -13,6 +13,7 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.SyncedEnds;
+import io.gq.raft.internals.RatisInternals;
 import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.transport.PeerTransport;
@@ -148,6 +149,9 @@ public final class RaftHost implements GroupHost {
         RaftHost host = new RaftHost(node, config, environment, io);
         try {
             host.server().start();
+            if (node.kind() != RaftHostKind.CONTROLLER) { // one monitor is enough to log the JVM's pauses
+                RatisInternals.stopPauseMonitor(host.server());
+            }
         } catch (ExitUtils.ExitException e) {
             host.close();
             throw inUse(node, e);
@@ -254,7 +258,7 @@ public final class RaftHost implements GroupHost {
         RatisGroup founded = start(group, factory, () -> {
             if (node.kind() == RaftHostKind.PARTITIONS && !attemptedBefore) {
                 newGroups.create(group, founders);
-                return emptyLog(group, vote);
+                return RecoveredLog.created(files.disk(), current(group), config.storedEntryBytesMax(), vote);
             }
             files.create(group, founders, vote, LogPosition.NONE);
             return readLog(group);
@@ -315,18 +319,15 @@ public final class RaftHost implements GroupHost {
                 return Optional.empty();
             }
             ByteBuffer registration = files.registry().unstored(group).orElse(null);
-            RecoveredLog log =
-                    registration == null ? readLog(group) : emptyLog(group, RaftStorageMetadata.getDefault());
+            RecoveredLog log = registration == null
+                    ? readLog(group)
+                    : RecoveredLog.empty(files.disk(), current(group), config.storedEntryBytesMax());
             log.resume(logged, registration);
             return Optional.of(add(recover(group, log, factory)));
         } catch (DamagedReplicaException | IOException | UncheckedIOException e) {
             LOG.debug("replaying the write-ahead log before opening group={}", group, e);
             return Optional.empty();
         }
-    }
-
-    private RecoveredLog emptyLog(GroupId group, RaftStorageMetadata vote) {
-        return RecoveredLog.empty(files.disk(), current(group), config.storedEntryBytesMax(), vote);
     }
 
     private Path current(GroupId group) {
@@ -372,7 +373,7 @@ public final class RaftHost implements GroupHost {
             groups.remove(hosted);
             throw e;
         }
-        LOG.info(
+        LOG.debug(
                 "group opened group={} applied={}",
                 hosted.id(),
                 hosted.machine().applied());

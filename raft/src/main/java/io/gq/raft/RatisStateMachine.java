@@ -523,7 +523,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
             machine.follow(); // the call of notifyNotLeader may have come before lead
             return;
         }
-        LOG.info("leader elected group={} term={} lastIndex={}", group, term, index);
+        LOG.debug("leader elected group={} term={} lastIndex={}", group, term, index);
     }
 
     private boolean keep(LogEntryProto configuration) {
@@ -593,13 +593,6 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         copy.leaderChanged(PeerId.parse(leader.toString()));
         if (!leader.equals(self.getPeerId())) {
             machine.follow();
-            LOG.info(
-                    "leader changed group={} leader={} term={}",
-                    group,
-                    leader,
-                    Optional.ofNullable(division)
-                            .map(d -> d.getInfo().getCurrentTerm())
-                            .orElse(-1L));
         }
         owner.leadershipChanged();
     }

@@ -4,18 +4,20 @@ import io.gq.core.replication.ReplicatedGroup;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * Which replicas here have caught up since they were opened. That a replica knows its leader says nothing about its log: whether that
  * diverges from the leader's, and has to be given up, shows only with the leader's appends. So each replica has to pass a read barrier
- * once. Then it has applied an entry of the leader's own term and everything that was committed when it asked. Safe for use by many
- * threads.
+ * once. Then it has applied an entry of the leader's own term and everything that was committed when it asked. A {@linkplain #founded
+ * founder} of a new partition needs no barrier. Safe for use by many threads.
  */
 public final class CatchUp {
 
@@ -25,12 +27,22 @@ public final class CatchUp {
     private final Supplier<? extends Collection<? extends ReplicatedGroup>> open;
     private final Set<ReplicatedGroup> asking = ConcurrentHashMap.newKeySet();
     private final Set<ReplicatedGroup> caughtUp = ConcurrentHashMap.newKeySet();
+    private final Map<ReplicatedGroup, BooleanSupplier> founders = new ConcurrentHashMap<>();
 
     private volatile boolean complete;
 
     /** @param open the replicas that are open now; one that was opened anew is another object */
     public CatchUp(Supplier<? extends Collection<? extends ReplicatedGroup>> open) {
         this.open = open;
+    }
+
+    /**
+     * The open replica was created together with its partition a moment ago. It has missed nothing, and has no log that could diverge.
+     *
+     * @param started whether it has applied its first entry, from which on it counts as caught up
+     */
+    public void founded(ReplicatedGroup replica, BooleanSupplier started) {
+        founders.put(replica, started);
     }
 
     /** Asks for the replicas that are behind; to be called again and again. Waits for none. */
@@ -42,7 +54,15 @@ public final class CatchUp {
         }
         Set<ReplicatedGroup> now = new HashSet<>(replicas);
         caughtUp.retainAll(now);
+        founders.keySet().retainAll(now);
+        founders.forEach((replica, started) -> {
+            if (started.getAsBoolean()) {
+                caughtUp.add(replica);
+            }
+        });
+        founders.keySet().removeIf(caughtUp::contains);
         now.removeAll(caughtUp);
+        now.removeAll(founders.keySet());
         Queue<ReplicatedGroup> behind = new ConcurrentLinkedQueue<>(now);
         for (int free = ASKING_MAX - asking.size(); free > 0; free--) {
             askNext(behind);

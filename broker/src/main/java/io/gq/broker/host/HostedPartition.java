@@ -391,6 +391,11 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         return machine.leaderTerm();
     }
 
+    /** Whether the replica has applied any entry of its group. */
+    public boolean hasApplied() {
+        return machine.applied().index() >= 0;
+    }
+
     /** Sets the only listener. A change of the settings and the closing of the replica count as changes of leadership. */
     void watch(LeadershipListener listener) {
         changed = listener::leadershipChanged;

@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * What Raft groups and replicas' storage tell, taken to the part of the node that acts on it. They begin to tell while the node is still
@@ -80,6 +81,20 @@ public final class NodeEvents {
         }
     }
 
+    /** A leader that is not ready yet is followed by another event within moments. */
+    private static void log(GroupId group, String name, Leadership leadership) {
+        boolean passing = leadership.role() == Leadership.Role.LEADER && !leadership.ready();
+        LOG.atLevel(passing ? Level.DEBUG : Level.INFO)
+                .log(
+                        "leadership group={} partition={} role={} term={} leader={} ready={}",
+                        group,
+                        name,
+                        leadership.role(),
+                        leadership.term(),
+                        leadership.leader().map(NodeId::toString).orElse("none"),
+                        leadership.ready());
+    }
+
     private final class ReplicaEvents implements ReplicaListener {
 
         private final GroupId group;
@@ -105,6 +120,7 @@ public final class NodeEvents {
     private final class ControllerEvents implements GroupListener {
         @Override
         public void leadershipChanged(GroupId group, Leadership leadership) {
+            log(group, "controller", leadership);
             member.get().ifPresent(joined -> {
                 joined.controllerDuties().leadershipChanged();
                 joined.heartbeats().beatSoon(group);
@@ -122,14 +138,7 @@ public final class NodeEvents {
     private final class PartitionEvents implements GroupListener {
         @Override
         public void leadershipChanged(GroupId group, Leadership leadership) {
-            LOG.info(
-                    "leadership group={} partition={} role={} term={} leader={} ready={}",
-                    group,
-                    hosted.find(group).map(p -> p.name().toString()).orElse("?"),
-                    leadership.role(),
-                    leadership.term(),
-                    leadership.leader().map(NodeId::toString).orElse("none"),
-                    leadership.ready());
+            log(group, hosted.find(group).map(p -> p.name().toString()).orElse("?"), leadership);
             member.get().ifPresent(joined -> joined.heartbeats().beatSoon(group));
         }
 

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Opens, rebuilds, closes and deletes the replicas of this node. One thread at a time for each group. */
@@ -39,12 +40,14 @@ public final class PartitionHost {
     private final HostedPartitions hosted;
     private final LeaderTable leaders;
     private final FirstElections firstElections;
+    private final Consumer<HostedPartition> founded;
     private final Runnable tellTheOthers;
     private final BiConsumer<GroupId, String> damaged;
 
     /**
      * @param lanes one for each class
      * @param durability the class of a topic, the same for ever
+     * @param founded told of a replica that was created with its group
      * @param tellTheOthers sends a heartbeat soon
      * @param damaged told of a replica that was found damaged while it opened, and can go on until it is rebuilt
      */
@@ -55,6 +58,7 @@ public final class PartitionHost {
             HostedPartitions hosted,
             LeaderTable leaders,
             FirstElections firstElections,
+            Consumer<HostedPartition> founded,
             Runnable tellTheOthers,
             BiConsumer<GroupId, String> damaged) {
         this.lanes = Map.copyOf(lanes);
@@ -63,6 +67,7 @@ public final class PartitionHost {
         this.hosted = hosted;
         this.leaders = leaders;
         this.firstElections = firstElections;
+        this.founded = founded;
         this.tellTheOthers = tellTheOthers;
         this.damaged = damaged;
     }
@@ -109,6 +114,7 @@ public final class PartitionHost {
                 .damage()
                 .ifPresent(what -> damaged.accept(replica.id(), what));
         if (opened.created()) {
+            founded.accept(replica);
             var unused = opened.group().firstVote().thenAccept(voted -> {
                 firstElections.created(
                         partition.group(), partition.replicas(), voted, new NewReplica(opened.group(), leaders));

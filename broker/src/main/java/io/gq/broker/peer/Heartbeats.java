@@ -43,6 +43,11 @@ public final class Heartbeats {
     /** so much further apart are beats for each group in them. */
     private static final Duration APART_PER_GROUP = Duration.ofNanos(500_000);
 
+    /** A large topic's replicas are created in bursts that are this far apart anyway. */
+    private static final Duration APART_WHILE_CREATING = Duration.ofMillis(100);
+
+    private static final int LEADERLESS_OF_A_LARGE_TOPIC = 16;
+
     /** Each announcement makes the clients go through all their partitions, which is this much cheaper per group than naming it. */
     private static final int GROUPS_COMPARED_PER_NAMED = 40;
 
@@ -81,6 +86,7 @@ public final class Heartbeats {
 
     private volatile long beatAtNanos;
     private volatile int groupsNamed;
+    private volatile boolean creating;
     private volatile Runnable onRemoved = () -> {};
     private Scheduler.Cancellable ticking = () -> {};
 
@@ -177,6 +183,9 @@ public final class Heartbeats {
         if (soon.compareAndSet(false, true)) {
             long sinceLast = nanoClock.getAsLong() - beatAtNanos;
             Duration apart = APART.plus(APART_PER_GROUP.multipliedBy(groupsNamed));
+            if (creating && apart.compareTo(APART_WHILE_CREATING) < 0) {
+                apart = APART_WHILE_CREATING;
+            }
             Duration wait = AT_ONCE.plusNanos(Math.max(0, apart.toNanos() - sinceLast));
             scheduler.after(wait, () -> {
                 soon.set(false);
@@ -275,6 +284,7 @@ public final class Heartbeats {
             }
         }
         groupsNamed = named;
+        creating = now.leaderless().size() > LEADERLESS_OF_A_LARGE_TOPIC;
         dropTheSilent();
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,21 @@ final class CatchUpTest {
         assertThat(catchUp.has(replica)).isTrue();
         catchUp.ask();
         assertThat(replica.barriers).as("never asked again").hasSize(1);
+    }
+
+    @Test
+    void shouldCountAFounderAsCaughtUpFromItsFirstEntryWithoutABarrier() {
+        Replica replica = open();
+        AtomicBoolean started = new AtomicBoolean();
+        catchUp.founded(replica, started::get);
+
+        catchUp.ask();
+        assertThat(catchUp.has(replica)).isFalse();
+
+        started.set(true);
+        catchUp.ask();
+        assertThat(catchUp.has(replica)).isTrue();
+        assertThat(replica.barriers).isEmpty();
     }
 
     @Test

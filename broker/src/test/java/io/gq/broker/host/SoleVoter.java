@@ -54,6 +54,7 @@ final class SoleVoter {
                 hosted,
                 new LeaderTable(),
                 new FirstElections(node, scheduler, task -> scheduler.after(Duration.ZERO, task)),
+                replica -> {},
                 () -> {},
                 (id, what) -> {});
     }

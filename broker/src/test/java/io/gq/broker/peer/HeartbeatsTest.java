@@ -33,6 +33,8 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatsTest {
@@ -51,6 +53,7 @@ class HeartbeatsTest {
     private final Set<NodeId> others = new HashSet<>();
     private final PeerClients clients =
             new PeerClients(peers, () -> 0, NettyConnector.forCalls(Runnable::run, Optional.empty()));
+    private Leaderless ownLeaderless = Leaderless.NONE;
     private final Heartbeats heartbeats = heartbeats(clients);
 
     private Heartbeats heartbeats(PeerClients through) {
@@ -59,7 +62,7 @@ class HeartbeatsTest {
                 "c",
                 7,
                 () -> new Heartbeats.Self(
-                        HeartbeatRequest.newBuilder(), Leaderless.NONE, BrokerLoad.getDefaultInstance(), false),
+                        HeartbeatRequest.newBuilder(), ownLeaderless, BrokerLoad.getDefaultInstance(), false),
                 led,
                 () -> FollowerReport.NONE,
                 () -> others,
@@ -310,6 +313,22 @@ class HeartbeatsTest {
         scheduler.advance(Duration.ofMillis(7));
 
         assertThat(leaders.leaderOf(FIRST)).isPresent();
+        assertThat(leaders.leaderOf(SECOND)).isPresent();
+    }
+
+    @Test
+    void shouldAnnounceLessOftenWhileALargeTopicIsBeingCreated() {
+        ownLeaderless = new Leaderless(
+                Set.of(),
+                LongStream.range(0, 17)
+                        .mapToObj(number -> new GroupId(new UUID(3, number)))
+                        .collect(Collectors.toSet()));
+        announce(FIRST);
+
+        announce(SECOND);
+        assertThat(leaders.leaderOf(SECOND)).isEmpty();
+
+        scheduler.advance(Duration.ofMillis(100));
         assertThat(leaders.leaderOf(SECOND)).isPresent();
     }
 

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +85,10 @@ final class CheckpointStore {
     }
 
     private Loaded read() {
+        if (isEmpty()) { // one search instead of a dozen, for each replica of a new topic
+            tables.loadEmpty();
+            return new Loaded(Meta.NONE, LogCheckpoint.NONE);
+        }
         byte[] metaRow = store.get(group, new byte[] {META});
         Meta meta = metaRow == null ? Meta.NONE : meta(metaRow);
         scan(SEGMENT, segments);
@@ -101,6 +106,15 @@ final class CheckpointStore {
                 cleaning == null ? CleaningProgress.NONE : CleaningProgress.decode(versioned(cleaning)));
         tables.load();
         return new Loaded(meta, log);
+    }
+
+    private boolean isEmpty() {
+        AtomicBoolean empty = new AtomicBoolean(true);
+        store.scan(group, new byte[0], new byte[] {(byte) 0xff}, (key, value) -> {
+            empty.set(false);
+            return false;
+        });
+        return empty.get();
     }
 
     private static @Nullable CompactedCopy compacted(byte[] row) {

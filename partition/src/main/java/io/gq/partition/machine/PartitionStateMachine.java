@@ -61,6 +61,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * One replica of a partition. What an entry means was decided before it was logged: applying an APPEND moves the high watermark over
@@ -156,13 +157,14 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         log = opened;
         payloads = new PartitionPayloads(opened);
         cleaner = new LogCleaner(opened, new ReplicaCleaning(this, durable));
-        LOG.info(
-                "partition opened group={} checkpoint={} logStart={} highWatermark={} logEnd={}",
-                group,
-                position,
-                opened.startOffset(),
-                opened.highWatermark(),
-                opened.endOffset());
+        LOG.atLevel(opened.endOffset() == 0 ? Level.DEBUG : Level.INFO)
+                .log(
+                        "partition opened group={} checkpoint={} logStart={} highWatermark={} logEnd={}",
+                        group,
+                        position,
+                        opened.startOffset(),
+                        opened.highWatermark(),
+                        opened.endOffset());
         return position;
     }
 

@@ -324,6 +324,11 @@ final class PartitionTables {
         reload();
     }
 
+    void loadEmpty() {
+        all.forEach(PartitionTable::loadEmpty);
+        reload();
+    }
+
     void save(StateStore.Batch batch) {
         all.forEach(table -> table.save(batch));
     }

@@ -30,6 +30,9 @@ public interface PartitionTable {
      */
     void load();
 
+    /** Takes the place of {@link #load} if the store has no row of the partition. */
+    default void loadEmpty() {}
+
     /** Adds what has changed since the last save to the batch of a checkpoint. */
     void save(StateStore.Batch batch);
 

@@ -258,6 +258,13 @@ public final class RowTable implements Rows, PartitionTable {
         }
     }
 
+    @Override
+    public synchronized void loadEmpty() {
+        memory.register(cache);
+        cache.add(Keys.START, new Chunk(List.of(), Keys.END));
+        memory.trimCaches();
+    }
+
     /** Fixes which changes the checkpoint holds; {@link #writeChanges} adds them to the batch. */
     @Override
     public synchronized void save(StateStore.Batch batch) {

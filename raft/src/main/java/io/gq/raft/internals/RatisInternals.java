@@ -2,6 +2,8 @@ package io.gq.raft.internals;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.JvmPauseMonitor;
 
 /** Reflective access to private members of Ratis 3.3.0. No group can run if one is missing. */
 public final class RatisInternals {
@@ -14,6 +16,14 @@ public final class RatisInternals {
 
     public static void set(Object owner, String name, Object value) throws ReflectiveOperationException {
         field(owner.getClass(), name).set(owner, value);
+    }
+
+    public static void stopPauseMonitor(RaftServer server) {
+        try {
+            ((JvmPauseMonitor) value(server, "pauseMonitor")).stop();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Ends a leader's staging of new members as if they had stopped responding. */

@@ -34,17 +34,27 @@ public final class RecoveredLog {
     private RaftStorageMetadata vote = RaftStorageMetadata.getDefault();
     private @Nullable LoggedTail logged;
 
+    /** Whether the directory was created a moment ago, so that there is nothing to repair. */
+    private boolean created;
+
     private RecoveredLog(StorageFiles files, Path directory, int entryBytesMax) {
         this.files = files;
         this.directory = directory;
         this.entries = new LogEntries(files, directory, entryBytesMax);
     }
 
-    /** The log of a new group that has no files yet. */
-    public static RecoveredLog empty(StorageFiles files, Path directory, int entryBytesMax, RaftStorageMetadata vote) {
+    /** The log of a group whose directory has just been created. */
+    public static RecoveredLog created(
+            StorageFiles files, Path directory, int entryBytesMax, RaftStorageMetadata vote) {
         RecoveredLog log = new RecoveredLog(files, directory, entryBytesMax);
         log.vote = vote;
+        log.created = true;
         return log;
+    }
+
+    /** The log of a group that an earlier process has left without files. */
+    public static RecoveredLog empty(StorageFiles files, Path directory, int entryBytesMax) {
+        return new RecoveredLog(files, directory, entryBytesMax);
     }
 
     /** As {@link DurableLog#read}. */
@@ -149,6 +159,9 @@ public final class RecoveredLog {
      * @throws DamagedReplicaException also if the log continues after an entry that the checkpoint has replaced
      */
     public void continueFrom(LogPosition checkpoint) throws IOException, DamagedReplicaException {
+        if (created && checkpoint.index() < 0) {
+            return;
+        }
         ConfigurationFile configuration = new ConfigurationFile(files, directory);
         configuration.mend(tail, checkpoint);
         configuration.checkIndex(configurations, checkpoint);
