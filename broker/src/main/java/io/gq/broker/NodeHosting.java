@@ -113,11 +113,10 @@ final class NodeHosting {
                 state.hosted(),
                 state.leaders(),
                 liveness.firstElections,
-                replica -> {
-                    if (state.newPartitions().contains(replica.id())) {
-                        state.catchUp().founded(replica.group(), replica::hasApplied);
-                    }
-                },
+                replica -> state.catchUp()
+                        .founded(
+                                replica.group(),
+                                () -> replica.hasReached(state.leaders().endOf(replica.id()))),
                 liveness.heartbeats::beatSoon,
                 repair::damaged);
         reconciler = new PartitionReconciler(

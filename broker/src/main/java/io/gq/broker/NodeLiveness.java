@@ -143,17 +143,23 @@ final class NodeLiveness {
         disk.start();
         mesh.start();
         host.rafts().forEach(raft -> raft.judgeBrokersBy(mesh::health));
-        followClock();
+        awaitClock();
+        runtime.scheduler().every(CLOCK_INTERVAL, this::followClock);
     }
 
     /**
      * The steady time continues from the last reading that a majority agreed with. Any broker may become a leader after its clock was set,
      * so each takes readings while nothing is due. A broker that has yet to load the list of brokers must not believe that it is alone.
      */
-    private void followClock() {
+    private boolean followClock() {
         boolean alone = cluster.roster().voters().stream().allMatch(runtime.node()::equals);
-        boolean read = (alone || !otherBrokers().isEmpty()) && time.steadyMs().isPresent();
-        runtime.scheduler().after(read ? CLOCK_INTERVAL : FIRST_CLOCK_INTERVAL, this::followClock);
+        return (alone || !otherBrokers().isEmpty()) && time.steadyMs().isPresent();
+    }
+
+    private void awaitClock() {
+        if (!followClock() && !state.stopping()) {
+            runtime.scheduler().after(FIRST_CLOCK_INTERVAL, this::awaitClock);
+        }
     }
 
     /** Tells the others to treat this node as failed, as it soon will be. Heartbeats continue. */

@@ -37,12 +37,12 @@ public final class CatchUp {
     }
 
     /**
-     * The open replica was created together with its partition a moment ago. It has missed nothing, and has no log that could diverge.
+     * The open replica has just been created with an empty log, so it brings no entries that could diverge.
      *
-     * @param started whether it has applied its first entry, from which on it counts as caught up
+     * @param reached whether it has what the leader last announced. A founder can be late, for example if its broker was cut off
      */
-    public void founded(ReplicatedGroup replica, BooleanSupplier started) {
-        founders.put(replica, started);
+    public void founded(ReplicatedGroup replica, BooleanSupplier reached) {
+        founders.put(replica, reached);
     }
 
     /** Asks for the replicas that are behind; to be called again and again. Waits for none. */
@@ -55,8 +55,8 @@ public final class CatchUp {
         Set<ReplicatedGroup> now = new HashSet<>(replicas);
         caughtUp.retainAll(now);
         founders.keySet().retainAll(now);
-        founders.forEach((replica, started) -> {
-            if (started.getAsBoolean()) {
+        founders.forEach((replica, reached) -> {
+            if (reached.getAsBoolean()) {
                 caughtUp.add(replica);
             }
         });

@@ -42,6 +42,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -391,9 +392,9 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         return machine.leaderTerm();
     }
 
-    /** Whether the replica has applied any entry of its group. */
-    public boolean hasApplied() {
-        return machine.applied().index() >= 0;
+    /** Whether the replica has applied an entry, and all records before the offset. False if there is no offset. */
+    public boolean hasReached(OptionalLong offset) {
+        return offset.isPresent() && machine.applied().index() >= 0 && view().highWatermark() >= offset.getAsLong();
     }
 
     /** Sets the only listener. A change of the settings and the closing of the replica count as changes of leadership. */

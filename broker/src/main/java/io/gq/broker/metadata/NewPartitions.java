@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The partitions that are being created, which health checks do not count as failures for a short time. Thread-safe. */
 public final class NewPartitions {
 
-    /** Covers the turns that the replicas take in a first election. */
+    /** Covers the regular turns that the replicas take in a first election. */
     static final Duration GRACE = Duration.ofSeconds(10);
 
     private final ImageHolder images;

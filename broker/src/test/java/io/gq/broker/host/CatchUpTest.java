@@ -43,15 +43,15 @@ final class CatchUpTest {
     }
 
     @Test
-    void shouldCountAFounderAsCaughtUpFromItsFirstEntryWithoutABarrier() {
+    void shouldCountAFounderAsCaughtUpWithoutABarrier() {
         Replica replica = open();
-        AtomicBoolean started = new AtomicBoolean();
-        catchUp.founded(replica, started::get);
+        AtomicBoolean reached = new AtomicBoolean();
+        catchUp.founded(replica, reached::get);
 
         catchUp.ask();
         assertThat(catchUp.has(replica)).isFalse();
 
-        started.set(true);
+        reached.set(true);
         catchUp.ask();
         assertThat(catchUp.has(replica)).isTrue();
         assertThat(replica.barriers).isEmpty();

@@ -30,8 +30,10 @@ public interface PartitionTable {
      */
     void load();
 
-    /** Takes the place of {@link #load} if the store has no row of the partition. */
-    default void loadEmpty() {}
+    /** Takes the place of {@link #load} if the store has no row of the partition, and must have the same effect. */
+    default void loadEmpty() {
+        load();
+    }
 
     /** Adds what has changed since the last save to the batch of a checkpoint. */
     void save(StateStore.Batch batch);

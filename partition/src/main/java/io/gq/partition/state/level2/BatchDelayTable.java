@@ -146,6 +146,9 @@ public final class BatchDelayTable implements PartitionTable, DelayedBatches {
     }
 
     @Override
+    public void loadEmpty() {}
+
+    @Override
     public synchronized void save(StateStore.Batch batch) {
         saved = index.takeChanges();
         for (DelayedBatch name : saved) {

@@ -189,6 +189,9 @@ public final class ContentTable implements PartitionTable, FeatureTable, KnownId
         var unused = repeats.takeChanges();
     }
 
+    @Override
+    public void loadEmpty() {}
+
     /** Takes a row, after those with smaller offsets. */
     private void restore(long offset, ByteBuffer row) {
         long high = row.getLong();

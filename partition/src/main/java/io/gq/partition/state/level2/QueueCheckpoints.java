@@ -91,6 +91,12 @@ public final class QueueCheckpoints implements PartitionTable {
     }
 
     @Override
+    public void loadEmpty() {
+        replace(reader -> {});
+        savedChanges = queues.changes();
+    }
+
+    @Override
     public void save(StateStore.Batch batch) {
         if (savedChanges != queues.changes()) {
             savedChanges = queues.changes();

@@ -58,6 +58,9 @@ public final class StoredProducers implements PartitionTable {
     }
 
     @Override
+    public void loadEmpty() {}
+
+    @Override
     public void save(StateStore.Batch batch) {
         saved = producers.takeChanges();
         for (long id : saved) {
