@@ -9,9 +9,9 @@ usage() {
 usage: train-broker.sh [--seconds S] [--port-offset P] [--if-needed]
 
 Creates an ahead-of-time cache of loaded classes and method profiles (JEP 514 and 515), which shortens a broker's warm-up. It runs a
-temporary cluster through two workloads and a failover, and saves the cache as gq-broker.aot (about 90 MB) in $CACHE_DIRECTORY or
+temporary cluster through two workloads and a failover, and saves the cache as gq-broker.aot (about 110 MB) in $CACHE_DIRECTORY or
 next to the broker's jar, where bin/gq-broker finds it. It needs JDK 25 or newer, 3 GB of memory and 60 * S MB of temporary files, and
-takes about 2 * S + 90 seconds. Run it again after each build and each update of the JDK.
+takes about 2 * S + 140 seconds. Run it again after each build and each update of the JDK.
 
   --seconds S       Duration of each workload (default: 12).
   --port-offset P   Add P to every port of the temporary cluster (default: 700).
@@ -71,10 +71,11 @@ say "producing small records for ${SECONDS_EACH} s ..."
 say "producing large batches for ${SECONDS_EACH} s ..."
 "$GQ_ROOT/bin/gq" bench produce --rate 15000 --warm-up 1s --time "${SECONDS_EACH}s" > /dev/null 2>&1
 
-say "killing and restarting a broker ..."
+# With few partitions, creating and electing them would be too rare to be compiled.
+say "creating 1,000 partitions, and killing and restarting a broker ..."
 first=()
 for node in 1 2 3; do first[node]=$(pid_of "$node"); done
-"$GQ_ROOT/scripts/failover-drill.sh" --dir "$DIR" --trials 1 --partitions 30 --rate 200 --settle-seconds 5 > "$work/drill.log" 2>&1 ||
+"$GQ_ROOT/scripts/failover-drill.sh" --dir "$DIR" --trials 1 --partitions 1000 --rate 200 --settle-seconds 5 > "$work/drill.log" 2>&1 ||
   { tail -n "$GQ_LINES" "$work/drill.log" >&2; fail "the drill failed; its output is above"; }
 
 survivor=""
