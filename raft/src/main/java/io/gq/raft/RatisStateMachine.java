@@ -523,7 +523,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
             machine.follow(); // the call of notifyNotLeader may have come before lead
             return;
         }
-        LOG.debug("leader elected group={} term={} lastIndex={}", group, term, index);
+        LOG.info("leader elected group={} term={} lastIndex={}", group, term, index);
     }
 
     private boolean keep(LogEntryProto configuration) {
