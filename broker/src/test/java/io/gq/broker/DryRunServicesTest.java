@@ -216,8 +216,8 @@ class DryRunServicesTest {
                 softly,
                 HostedPartition.class,
                 replica::readOnly,
-                "bytes checkServing delayed delays evictionHold group holdOffset holds id knows leaderTerm leadsReady name"
-                        + " prepareExport producers queues readFailure readOnly serving settingsConfirmed storeFailure sync"
+                "bytes checkServing delayed delays evictionHold group hasReached holdOffset holds id knows leaderTerm leadsReady"
+                        + " name prepareExport producers queues readFailure readOnly serving settingsConfirmed storeFailure sync"
                         + " tieringFailure toString traffic transactions uploads view waiters");
         rejectsAllBut(
                 softly, GroupReplica.class, () -> replica.readOnly().group(), "condemned id leadership readBarrier");
