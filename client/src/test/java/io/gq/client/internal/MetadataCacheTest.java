@@ -116,6 +116,7 @@ class MetadataCacheTest {
     void shouldWaitLongerForTheMetadataOfALargeTopicBeforeAskingAnotherBroker() {
         cluster.createTopic("large", 10_000);
         metadata.topicNow("large", TIMEOUT).join();
+        metadata.topicNow("large", TIMEOUT).join(); // lets the hedged requests of the first lookup arrive
         long before = metadataCalls();
         cluster.brokers().forEach(FakeBroker::freeze);
         long startNanos = System.nanoTime();
