@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Lets the creations of a large topic share their blocks. Groups open more slowly than blocks are written, so each would take a block and two
- * directory syncs of its own. The first few are not delayed. Thread-safe.
+ * Lets the creations and first entries of a large topic share their blocks. Groups open more slowly than blocks are written, so each would
+ * take two blocks and two directory syncs of its own. The first few are not delayed. Thread-safe.
  */
 final class CreationBursts {
 
@@ -29,20 +29,30 @@ final class CreationBursts {
 
     /** A creation has been queued. */
     void queued() {
+        extend();
+        join();
+    }
+
+    /** Something has been queued that may wait as long as a creation, but does not prolong the burst. */
+    void join() {
         if (!delays()) {
             write.run();
         }
     }
 
-    private synchronized boolean delays() {
+    private synchronized void extend() {
         long now = nanoClock.getAsLong();
         length = now - lastNanos < DELAY.toNanos() ? Math.min(length, UNDELAYED) + 1 : 1;
         lastNanos = now;
-        if (length > UNDELAYED && !waiting) {
+    }
+
+    private synchronized boolean delays() {
+        boolean inBurst = length > UNDELAYED && nanoClock.getAsLong() - lastNanos < DELAY.toNanos();
+        if (inBurst && !waiting) {
             scheduler.after(DELAY, this::endWait);
             waiting = true;
         }
-        return length > UNDELAYED;
+        return inBurst;
     }
 
     private void endWait() {

@@ -282,7 +282,8 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         if (!logs) {
             return NOT_LOGGED;
         }
-        CompletableFuture<Boolean> logged = wal.append(records, member);
+        CompletableFuture<Boolean> logged =
+                lastIndex == 0 ? wal.appendFirst(records, member) : wal.append(records, member);
         return created.getNow(false) ? logged : logged.thenCombine(created, Boolean::logicalAnd);
     }
 

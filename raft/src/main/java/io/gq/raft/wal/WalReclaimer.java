@@ -35,10 +35,12 @@ final class WalReclaimer {
     /** Replays that wait for the monitor. */
     private final AtomicInteger readers = new AtomicInteger();
 
+    /** How often the deletion of the oldest file has paused since the last death of a broker. */
+    private final AtomicInteger pauses = new AtomicInteger();
+
     private volatile long votedAtNanos;
     private volatile boolean closed;
     private boolean evidenceOfDamage;
-    private int pauses;
 
     WalReclaimer(
             WriteAheadLog wal,
@@ -56,9 +58,14 @@ final class WalReclaimer {
         this.votedAtNanos = setup.nanoClock().getAsLong() - ELECTION_PAUSE.toNanos();
     }
 
-    /** A vote is being logged, or soon will be. */
     void voted(long nanos) {
         votedAtNanos = nanos;
+    }
+
+    /** A failover begins. It gets its pauses even if transfers or new groups have used them up. */
+    void expectVotes() {
+        pauses.set(0);
+        voted(setup.nanoClock().getAsLong());
     }
 
     void resumed() {
@@ -145,11 +152,10 @@ final class WalReclaimer {
             List<WalPart> sealed =
                     parts.stream().filter(other -> !wal.isActive(other)).toList();
             boolean full = part.file.endPosition() >= setup.fileBytes();
-            boolean mayPause = pauses < ELECTION_PAUSES_MAX && !full;
             long startNanos = setup.nanoClock().getAsLong();
             if (!new WalRetirement(wal, setup, part, sealed)
-                    .run(() -> closed || (mayPause && yieldsToElections()), () -> full || isUrgent(startNanos))) {
-                pauses++;
+                    .run(() -> closed || (!full && yieldsToElections()), () -> full || isUrgent(startNanos))) {
+                pauses.incrementAndGet();
                 if (!wal.isStopping()) {
                     setup.scheduler().after(ELECTION_PAUSE, this::runSoon);
                 }
@@ -160,7 +166,7 @@ final class WalReclaimer {
             wal.betweenBlocks(() -> evidence.unmarkExcept(files(1)));
             part.file.delete();
             parts.remove(0);
-            pauses = 0;
+            pauses.set(0);
             return true;
         } catch (IOException e) {
             LOG.warn("keeping a file of the write-ahead log file={} cause={}", part.file.path(), e.toString());
@@ -178,6 +184,7 @@ final class WalReclaimer {
 
     private boolean yieldsToElections() {
         return setup.nanoClock().getAsLong() - votedAtNanos < ELECTION_PAUSE.toNanos()
+                && pauses.get() < ELECTION_PAUSES_MAX
                 && !wal.isStopping()
                 && hasRoom();
     }

@@ -223,6 +223,13 @@ public final class WriteAheadLog implements AutoCloseable {
         return pending.logged();
     }
 
+    /** As {@link #append}, for the entry with which a new group's first leader starts. */
+    CompletableFuture<Boolean> appendFirst(List<WalRecord> records, Member member) {
+        Pending pending = queue.add(records, member, false);
+        bursts.join();
+        return pending.logged();
+    }
+
     /** As {@link #append}, for records of an older file. The caller must {@link #await} the result. */
     CompletableFuture<Boolean> enqueueCopy(List<WalRecord> records, Member member) {
         return queue.add(records, member, true).logged();
@@ -521,7 +528,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Pauses the syncs in the background before the first vote is logged. */
     public void expectVotes() {
-        reclaimer.voted(setup.nanoClock().getAsLong());
+        reclaimer.expectVotes();
     }
 
     /** As {@link WalReclaimer#run}. */

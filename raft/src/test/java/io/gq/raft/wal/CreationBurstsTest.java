@@ -30,6 +30,22 @@ final class CreationBurstsTest {
     }
 
     @Test
+    void shouldDelayFirstEntriesOnlyWhileALargeTopicIsBeingCreated() {
+        create(CreationBursts.UNDELAYED, Duration.ZERO);
+        bursts.join();
+        assertThat(writes).isEqualTo(CreationBursts.UNDELAYED + 1);
+
+        create(1, Duration.ZERO);
+        scheduler.advance(CreationBursts.DELAY.dividedBy(2));
+        bursts.join();
+        assertThat(writes).isEqualTo(CreationBursts.UNDELAYED + 1);
+
+        scheduler.advance(CreationBursts.DELAY.dividedBy(2));
+        bursts.join();
+        assertThat(writes).isEqualTo(CreationBursts.UNDELAYED + 3);
+    }
+
+    @Test
     void shouldWriteALargeTopicInFewBlocksAndTheNextOneImmediately() {
         create(CreationBursts.UNDELAYED + 1_000, CreationBursts.DELAY.dividedBy(20));
         scheduler.advance(CreationBursts.DELAY);

@@ -309,6 +309,26 @@ final class WalRetirementTest {
         assertThat(steps).isEqualTo(1 + 2 * Math.min(votes / 2, WalReclaimer.ELECTION_PAUSES_MAX));
     }
 
+    @Test
+    void shouldPauseForAFailoverAfterOtherVotesHaveUsedUpThePauses() throws IOException {
+        WriteAheadLog wal = open();
+        GroupLogFiles files = create(wal, GROUP, List.of(new FileWrite("0.log", 0, ByteBuffer.allocate(1))));
+        Duration step = WalReclaimer.ELECTION_PAUSE.dividedBy(2);
+        pass(WalExpiry.FILE_AGE_MAX.minus(step));
+        for (int i = 0; i < 2 * WalReclaimer.ELECTION_PAUSES_MAX; i++) {
+            files.persist(RaftStorageMetadata.valueOf(10 + i, RaftPeerId.valueOf("a")));
+            runTasks();
+            pass(step);
+        }
+
+        wal.expectVotes();
+        pass(step);
+        assertThat(hasFiles(GROUP)).isFalse();
+
+        pass(WalReclaimer.ELECTION_PAUSE);
+        assertThat(hasFiles(GROUP)).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldLeaveEmptyGroupsInTheLogAtAStopOnlyIfThereAreMany(boolean many) throws Exception {
