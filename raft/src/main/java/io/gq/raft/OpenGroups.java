@@ -98,6 +98,7 @@ final class OpenGroups {
                 .setParameters(
                         PeerRpcType.parameters(new PeerRpcType.Wiring(this::find, leaderContacts, transport(node))))
                 .build();
+        DivisionStart.prepare(server);
     }
 
     private PeerTransport.Setup transport(RaftNode of) {

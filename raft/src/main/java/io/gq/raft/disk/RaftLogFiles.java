@@ -427,12 +427,9 @@ public final class RaftLogFiles {
     }
 
     private static boolean allZero(byte[] bytes, int from) {
-        for (int i = from; i < bytes.length; i++) {
-            if (bytes[i] != 0) {
-                return false;
-            }
-        }
-        return true;
+        // Every byte equals its successor. The JVM vectorizes this comparison even before it has compiled the caller.
+        return from >= bytes.length
+                || (bytes[from] == 0 && Arrays.equals(bytes, from, bytes.length - 1, bytes, from + 1, bytes.length));
     }
 
     private static DamagedReplicaException damaged(Path file, String name, Object value, Object expected) {

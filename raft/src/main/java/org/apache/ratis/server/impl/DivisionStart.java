@@ -7,7 +7,9 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.GroupStorage;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.ratis.util.MemoizedCheckedSupplier;
+import org.apache.ratis.util.MemoizedSupplier;
 
 /**
  * Starts a group on the calling thread. Ratis would start all groups on one thread, search the directories of all groups for each, sync a
@@ -15,6 +17,16 @@ import org.apache.ratis.util.MemoizedCheckedSupplier;
  */
 public final class DivisionStart {
     private DivisionStart() {}
+
+    /** Must be called once, before the server's first group starts. */
+    public static void prepare(RaftServer server) {
+        try {
+            RatisInternals.set(
+                    server, "implExecutor", MemoizedSupplier.valueOf(MoreExecutors::newDirectExecutorService));
+        } catch (ReflectiveOperationException e) {
+            throw unsupported(e);
+        }
+    }
 
     /** The group must not be in the server. If this throws, it is not. */
     public static void start(RaftServer server, RaftGroup group, GroupStorage storage) throws IOException {
@@ -31,13 +43,17 @@ public final class DivisionStart {
             if (!started) {
                 throw new IOException("the group was closed while it was starting");
             }
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(
-                    "This JVM forbids changing final fields. Start it with --enable-final-field-mutation=ALL-UNNAMED.",
-                    e);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("unsupported Ratis version; gq requires 3.3.0", e);
+            throw unsupported(e);
         }
+    }
+
+    private static IllegalStateException unsupported(ReflectiveOperationException cause) {
+        return new IllegalStateException(
+                cause instanceof IllegalAccessException
+                        ? "This JVM forbids changing final fields. Start it with --enable-final-field-mutation=ALL-UNNAMED."
+                        : "unsupported Ratis version; gq requires 3.3.0",
+                cause);
     }
 
     private static boolean start(RaftServerImpl division, GroupStorage storage)
