@@ -28,6 +28,23 @@ class PooledGroupsTest {
         }
     }
 
+    @Test
+    void shouldKeepNoThreadGroupForAGroup(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 1)) {
+            ThreadGroup first = threadGroup(cluster, cluster.create());
+
+            assertThat(threadGroup(cluster, cluster.create())).isSameAs(first);
+            await().until(() -> {
+                System.gc(); // newer JDKs drop them only then
+                return first.activeGroupCount() == 0;
+            });
+        }
+    }
+
+    private static ThreadGroup threadGroup(TestCluster cluster, GroupId group) throws Exception {
+        return cluster.host(1).raft.hosted(group).orElseThrow().division().getThreadGroup();
+    }
+
     private static List<String> threads(GroupId group) {
         String part = group.value().toString().substring(24).toUpperCase(Locale.ROOT);
         return Thread.getAllStackTraces().keySet().stream()

@@ -16,6 +16,8 @@ import org.apache.ratis.util.MemoizedSupplier;
  * lock file and register an MBean. The broker locks its data directory as a whole.
  */
 public final class DivisionStart {
+    private static final int WEAK_THREAD_GROUPS_JDK = 19;
+
     private DivisionStart() {}
 
     /** Must be called once, before the server's first group starts. */
@@ -58,6 +60,7 @@ public final class DivisionStart {
 
     private static boolean start(RaftServerImpl division, GroupStorage storage)
             throws IOException, ReflectiveOperationException {
+        dropThreadGroup(division);
         RatisInternals.set(division.getState(), "raftStorage", MemoizedCheckedSupplier.valueOf(() -> storage));
         RatisInternals.set(division, "jmxAdapter", new RaftServerJmxAdapter(division) {
             @Override
@@ -70,5 +73,15 @@ public final class DivisionStart {
         }
         VotingRights.startIfMember(division);
         return true;
+    }
+
+    /** Ratis creates one for each division. JDK 17 keeps it forever, and newer ones search all that are in use whenever one is added. */
+    @SuppressWarnings("removal")
+    private static void dropThreadGroup(RaftServerImpl division) throws ReflectiveOperationException {
+        ThreadGroup own = division.getThreadGroup();
+        RatisInternals.set(division, "threadGroup", own.getParent());
+        if (Runtime.version().feature() < WEAK_THREAD_GROUPS_JDK) {
+            own.destroy();
+        }
     }
 }
