@@ -7,6 +7,7 @@ import io.gq.core.time.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +38,8 @@ public final class FirstElections {
     interface Replica {
         boolean leaderKnown();
 
+        boolean isLedBy(NodeId node);
+
         /** @param majorityVoted whether a majority has voted for the first founder */
         void stand(boolean majorityVoted);
 
@@ -50,6 +53,7 @@ public final class FirstElections {
         final Replica replica;
         boolean stood;
         boolean preferredIsThere;
+        long progressAtCreation;
         int extraTurns;
         int looks;
 
@@ -66,7 +70,7 @@ public final class FirstElections {
     private final Map<GroupId, Waiting> waiting = new HashMap<>();
     private final Map<NodeId, Leaderless> told = new HashMap<>();
 
-    /** For each broker, how many of its reports have named a new group. */
+    /** For each broker, how often it has reported new groups or become a first leader. One that is behind leads before it can report. */
     private final Map<NodeId, Long> progress = new HashMap<>();
 
     private boolean looking;
@@ -88,6 +92,7 @@ public final class FirstElections {
         Waiting made = new Waiting(members, voted, replica);
         waiting.put(group, made);
         made.preferredIsThere = told.containsKey(members.get(0));
+        made.progressAtCreation = progressOfPreferred(made);
         int turn = members.indexOf(self);
         if (turn <= 0) {
             standWhereItCanWin(group);
@@ -99,7 +104,7 @@ public final class FirstElections {
 
     private synchronized void takeTurn(GroupId group, int turn) {
         Waiting made = waiting.get(group);
-        if (made != null && made.preferredIsThere) {
+        if (made != null && (made.preferredIsThere || progressOfPreferred(made) > made.progressAtCreation)) {
             awaitPreferred(group, made, TURN.multipliedBy((TURNS_OF_THE_PRESENT - 1L) * turn), turn);
         } else {
             standWhereItCanWin(group);
@@ -175,11 +180,24 @@ public final class FirstElections {
 
     /** What the other brokers are to receive. */
     public synchronized Leaderless leaderless() {
-        waiting.values().removeIf(made -> made.replica.leaderKnown());
+        forgetLed();
         Set<GroupId> unvoted = new HashSet<>();
         Set<GroupId> voted = new HashSet<>();
         waiting.forEach((group, made) -> (made.voted ? voted : unvoted).add(group));
         return new Leaderless(unvoted, voted);
+    }
+
+    private void forgetLed() {
+        for (Iterator<Waiting> all = waiting.values().iterator(); all.hasNext(); ) {
+            Waiting made = all.next();
+            if (made.replica.leaderKnown()) {
+                all.remove();
+                NodeId preferred = made.members.get(0);
+                if (made.replica.isLedBy(preferred)) {
+                    progress.merge(preferred, 1L, Long::sum);
+                }
+            }
+        }
     }
 
     /** The replica is no longer open here. */

@@ -135,6 +135,14 @@ public final class PartitionHost {
         }
 
         @Override
+        public boolean isLedBy(NodeId node) {
+            return group.leadership()
+                    .leader()
+                    .or(() -> leaders.leaderOf(group.id()).map(LeaderTable.Leader::node))
+                    .equals(Optional.of(node));
+        }
+
+        @Override
         public void stand(boolean majorityVoted) {
             if (!majorityVoted || !group.leadFirstTerm()) {
                 group.startElection();

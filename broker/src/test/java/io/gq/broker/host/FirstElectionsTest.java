@@ -114,6 +114,23 @@ class FirstElectionsTest {
         assertThat(replica.stood).isOne();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 0", "3, 1"})
+    void shouldWaitForAPreferredLeaderOnlyWhileItBecomesTheLeaderOfOtherGroups(int leader, int campaigns) {
+        FirstElections elections = waitingForThePreferred();
+
+        for (int turn = 0; turn < 10; turn++) {
+            FakeReplica other = new FakeReplica();
+            elections.created(new GroupId(new UUID(3, turn)), MEMBERS, false, other);
+            other.led = true;
+            other.leader = new NodeId(leader);
+            assertThat(elections.leaderless().unvoted()).containsExactly(GROUP);
+            scheduler.advance(FirstElections.TURN);
+        }
+
+        assertThat(replica.stood).isEqualTo(campaigns);
+    }
+
     private FirstElections waitingForThePreferred() {
         FirstElections elections = elections(TWO);
         elections.created(GROUP, MEMBERS, false, replica);
@@ -209,6 +226,7 @@ class FirstElectionsTest {
 
     private static final class FakeReplica implements FirstElections.Replica {
         private boolean led;
+        private NodeId leader = THREE;
         private boolean elected;
         private int stood;
         private int putOffs;
@@ -216,6 +234,11 @@ class FirstElectionsTest {
         @Override
         public boolean leaderKnown() {
             return led;
+        }
+
+        @Override
+        public boolean isLedBy(NodeId node) {
+            return led && leader.equals(node);
         }
 
         @Override
