@@ -46,9 +46,6 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     /** Larger writes of entries gain nothing from sharing a sync, and would delay the other groups. */
     private static final int LOGGED_BYTES_MAX = 128 << 10;
 
-    /** A new group's log is copied from file to file of the write-ahead log only up to this size. */
-    private static final int CARRIED_BYTES_MAX = 4 << 10;
-
     private final GroupId group;
     private final StorageFiles files;
     private final Path directory;
@@ -76,15 +73,8 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
 
     private long writtenEndIndex;
 
-    // Guarded by the monitor: the end of the log, and what its files still lack.
-    private long startIndex;
-    private long endPosition;
-    private long endIndex;
-    private List<Change> unwritten = new ArrayList<>();
-    private @Nullable List<ByteBuffer> unwrittenEntries;
-    private boolean unwrittenRoll;
-    private List<Path> unpurged = new ArrayList<>();
-    private final List<WalRecord> unloggedRolls = new ArrayList<>();
+    // Guarded by the monitor.
+    private final UnwrittenLog unwritten;
 
     /** The magic of a segment from {@link #startSegment} is not logged, so its first entries take a sync of their own. */
     private boolean segmentIsNew;
@@ -117,6 +107,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         this.files = files;
         this.directory = directory;
         this.segments = new LogDirectory(files, directory);
+        this.unwritten = new UnwrittenLog(group, segments);
         this.wal = wal;
         this.vote = vote;
         this.loggedVote = vote;
@@ -145,7 +136,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         registration = newRegistration;
         firstSegmentIsUnused = true;
         unwritten.add(this::createFiles);
-        enqueue(RaftLogFiles.magic());
+        unwritten.appendMagic();
     }
 
     /** A replay may replace the vote until the group is registered, so it must not be a later one than the logged. */
@@ -160,11 +151,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private synchronized List<WalRecord> creationRecords(ByteBuffer unregistered) {
         List<WalRecord> records = new ArrayList<>(
                 List.of(WalRecord.create(group, unregistered), WalRecord.vote(group, VoteFile.encode(vote))));
-        long position = 0;
-        for (ByteBuffer part : Objects.requireNonNull(unwrittenEntries)) {
-            records.add(WalRecord.entries(group, 0, position, part));
-            position += part.remaining();
-        }
+        records.addAll(unwritten.firstSegment());
         return records;
     }
 
@@ -194,12 +181,16 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         }
         firstSegmentIsUnused = false;
         readableEndIndex = tail.storedEndIndex();
-        enqueue(tail.entries(), tail.endIndex() - 1);
+        unwritten.append(tail.entries(), tail.endIndex() - 1);
     }
 
     /** Makes the change together with the group's first files. Returns false, and does nothing, if those are written already. */
     public synchronized boolean deferWhileNew(Change change) {
-        return registration != null && unwritten.add(change);
+        if (registration == null) {
+            return false;
+        }
+        unwritten.add(change);
+        return true;
     }
 
     /** The entries below this index can be read from the group's own files. */
@@ -220,7 +211,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     }
 
     private synchronized boolean hasSegment() {
-        return endPosition > 0;
+        return unwritten.hasSegment();
     }
 
     public void startSegment(long firstIndex) throws IOException {
@@ -234,7 +225,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
                 segments.seal(-1);
             }
             segments.start(firstIndex);
-            files.syncDirectory(directory);
+            segments.syncNames();
             segments.write(List.of(RaftLogFiles.magic()));
             continueAt(firstIndex, RaftLogFiles.magic().remaining(), true);
         });
@@ -247,16 +238,16 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     }
 
     private synchronized void continueAt(long firstIndex, long position, boolean isNew) {
-        startIndex = firstIndex;
-        endPosition = position;
+        unwritten.continueAt(firstIndex, position);
         segmentIsNew = isNew;
-        unloggedRolls.clear();
     }
 
     /** Appends encoded entries to the open segment without making them durable. They survive the process, so they count as stored. */
     public void write(ByteBuffer entries, long lastIndex) throws IOException {
         change(() -> {
-            enqueue(entries, lastIndex);
+            synchronized (this) {
+                unwritten.append(entries, lastIndex);
+            }
             writeUnwritten();
             recordEnd();
         });
@@ -271,12 +262,11 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     public synchronized CompletableFuture<Boolean> append(ByteBuffer entries, long lastIndex, List<FileWrite> payloads)
             throws IOException {
         checkOpen();
-        List<WalRecord> records = new ArrayList<>(unloggedRolls.size() + payloads.size() + 1);
+        List<WalRecord> records = new ArrayList<>(payloads.size() + 1);
         payloads.forEach(payload -> records.add(WalRecord.payload(group, payload)));
         hasLoggedPayloads |= !payloads.isEmpty();
-        records.addAll(unloggedRolls);
-        records.add(enqueue(entries, lastIndex));
-        unloggedRolls.clear();
+        unwritten.drainRolls(records);
+        records.add(unwritten.append(entries, lastIndex));
         boolean logs = !segmentIsNew && entries.remaining() <= LOGGED_BYTES_MAX && wal.isEnabled();
         segmentIsNew = false;
         if (!logs) {
@@ -287,43 +277,16 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         return created.getNow(false) ? logged : logged.thenCombine(created, Boolean::logicalAnd);
     }
 
-    private synchronized WalRecord enqueue(ByteBuffer entries, long lastIndex) {
-        endIndex = lastIndex + 1;
-        return enqueue(entries);
-    }
-
-    private synchronized WalRecord enqueue(ByteBuffer entries) {
-        if (unwrittenEntries == null) {
-            List<ByteBuffer> parts = new ArrayList<>();
-            unwritten.add(() -> segments.write(parts));
-            unwrittenEntries = parts;
-        }
-        unwrittenEntries.add(entries);
-        WalRecord record = WalRecord.entries(group, startIndex, endPosition, entries);
-        endPosition += entries.remaining();
-        return record;
-    }
-
     /** Ends the open segment and starts the next one, without waiting for the disk. The files change at the next {@link #sync}. */
     public synchronized void rollBehind(long lastIndex) throws IOException {
         checkOpen();
-        unwrittenEntries = null;
-        unwrittenRoll = true;
-        unwritten.add(() -> {
-            segments.seal(lastIndex);
-            segments.start(lastIndex + 1);
-            files.syncDirectory(directory);
-        });
-        unloggedRolls.add(WalRecord.roll(group, startIndex, endPosition, lastIndex));
-        startIndex = lastIndex + 1;
-        endPosition = 0;
-        unloggedRolls.add(enqueue(RaftLogFiles.magic()));
+        unwritten.roll(lastIndex);
     }
 
     /** Marks a sealed segment at the start of the log for {@link #finishPurge}, without waiting for the disk. */
     public synchronized void purgeBehind(Path sealed) throws IOException {
         checkOpen();
-        unpurged.add(sealed);
+        unwritten.purge(sealed);
     }
 
     /** Deletes the marked segments in order. Durable once the directory is synced. */
@@ -331,7 +294,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         change(() -> {
             List<Path> purged;
             synchronized (this) {
-                purged = unwrittenRoll ? null : takeUnpurged();
+                purged = unwritten.hasRoll() ? null : unwritten.takePurged();
             }
             if (purged == null) {
                 writeUnwritten(); // a marked segment may not have its name yet
@@ -340,12 +303,6 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
                 delete(purged);
             }
         });
-    }
-
-    private synchronized List<Path> takeUnpurged() {
-        List<Path> taken = unpurged;
-        unpurged = new ArrayList<>();
-        return taken;
     }
 
     private void delete(List<Path> purged) throws IOException {
@@ -375,29 +332,22 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
 
     /** Payloads come first, so that the group's own files never hold an entry without its payload. */
     private void writeUnwritten() throws IOException {
-        List<Change> changes;
-        List<Path> purged;
+        UnwrittenLog.Batch batch;
         ByteBuffer unregistered;
         synchronized (this) {
-            writtenEndIndex = endIndex;
+            batch = unwritten.take();
             unregistered = registration;
             registration = null;
-            purged = takeUnpurged();
-            unwrittenRoll = false;
-            changes = unwritten;
-            unwritten = new ArrayList<>();
-            unwrittenEntries = null;
         }
+        writtenEndIndex = batch.endIndex();
         if (unregistered != null && !wal.await(created)) {
             wal.creations().begin(group);
         }
-        if (!changes.isEmpty()) {
+        if (!batch.changes().isEmpty()) {
             syncPayloads.run();
-        }
-        for (Change change : changes) {
-            change.run();
-        }
-        if (!changes.isEmpty()) {
+            for (Change change : batch.changes()) {
+                change.run();
+            }
             readableEndIndex = writtenEndIndex;
         }
         if (unregistered != null) {
@@ -405,7 +355,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             wal.creations().register(group, unregistered);
             created = LOGGED;
         }
-        delete(purged);
+        delete(batch.purged());
     }
 
     /** Syncs the open segment and gives it its final name. */
@@ -427,7 +377,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             finish();
             wal.release(group);
             synchronized (this) {
-                endIndex = index;
+                unwritten.truncate(index);
             }
             readableEndIndex = index;
             wal.ends().lowerLog(group, index);
@@ -547,25 +497,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
                 && failure == null
                 && created.getNow(false)
                 && !hasLoggedPayloads
-                && !unwrittenRoll
-                && endPosition <= CARRIED_BYTES_MAX
-                && holdsOnlyMembers();
-    }
-
-    /** If the write-ahead log is damaged, an operator can recover a group only from files. Without commands, its other members suffice. */
-    private synchronized boolean holdsOnlyMembers() {
-        try {
-            List<ByteBuffer> parts = Objects.requireNonNull(unwrittenEntries);
-            for (ByteBuffer entries : parts.subList(1, parts.size())) { // after the magic
-                if (!RaftLogFiles.decode(entries).stream()
-                        .allMatch(entry -> entry.getConfigurationEntry().getPeersCount() > 1)) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
+                && unwritten.holdsOnlyMembers();
     }
 
     private void change(Change change) throws IOException {

@@ -94,6 +94,11 @@ public final class LogDirectory {
         }
     }
 
+    /** Makes the creation, renaming and deletion of segments durable. */
+    void syncNames() throws IOException {
+        files.syncDirectory(directory);
+    }
+
     /** Syncs the open segment and gives it its final name. */
     void seal(long lastIndex) throws IOException {
         finish();
