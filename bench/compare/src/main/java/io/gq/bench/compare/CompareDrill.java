@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The failover drill on gq and on Kafka, one after the other. Started by {@code bench/compare/drill.sh}. */
@@ -86,21 +87,8 @@ public final class CompareDrill implements Callable<Integer> {
             description = "Load on each new cluster before its drill. Default: ${DEFAULT-VALUE}.")
     int warmUpSeconds;
 
-    @Option(names = "--heap", paramLabel = "SIZE", defaultValue = "1g", description = "Of each broker. Default: 1g.")
-    String heap = "1g";
-
-    @Option(
-            names = "--port-offset",
-            paramLabel = "P",
-            description =
-                    "Added to every port: gq as in start-cluster.sh, Kafka 9191+n and 9291+n. Default: ${DEFAULT-VALUE}.")
-    int portOffset = 12_000;
-
-    @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Where data and logs go.")
-    Path dir = Path.of("");
-
-    @Option(names = "--home", required = true, hidden = true)
-    Path home = Path.of("");
+    @Mixin
+    ClusterOptions clusters = new ClusterOptions();
 
     @Option(names = "--kafka-jars", required = true, hidden = true)
     Path kafkaJars = Path.of("");
@@ -145,13 +133,12 @@ public final class CompareDrill implements Callable<Integer> {
     }
 
     private boolean onGq() throws DrillFailure {
-        GqCluster cluster = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
+        GqCluster cluster = clusters.gq();
         return on(cluster, cluster::target);
     }
 
     private boolean onKafka() throws DrillFailure {
-        KafkaCluster cluster =
-                new KafkaCluster(kafkaVersion, kafkaJars, dir.resolve("kafka").toAbsolutePath(), portOffset, heap);
+        KafkaCluster cluster = clusters.kafka(kafkaVersion, kafkaJars);
         return on(cluster, () -> new KafkaTarget(cluster));
     }
 
@@ -160,9 +147,7 @@ public final class CompareDrill implements Callable<Integer> {
     }
 
     private boolean on(Cluster cluster, Targets targets) throws DrillFailure {
-        Thread onInterrupt = new Thread(cluster::stop, "drill-interrupt");
-        Runtime.getRuntime().addShutdownHook(onInterrupt);
-        try {
+        try (var unused = new StopGuard(cluster)) {
             System.err.println("starting " + cluster.name() + ": " + cluster.durability());
             cluster.start();
             WarmUp.withSmallRecords(cluster, Duration.ofSeconds(warmUpSeconds), System.err);
@@ -171,9 +156,6 @@ public final class CompareDrill implements Callable<Integer> {
                 show(cluster.name(), report);
                 return report.verdict().clean();
             }
-        } finally {
-            cluster.stop();
-            Runtime.getRuntime().removeShutdownHook(onInterrupt);
         }
     }
 

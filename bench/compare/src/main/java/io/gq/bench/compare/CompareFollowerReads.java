@@ -4,7 +4,6 @@ import io.gq.bench.compare.CompareDrill.Output;
 import io.gq.bench.compare.FollowerReadRun.Latencies;
 import io.gq.bench.load.BenchReport;
 import io.gq.client.GqException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,6 +15,7 @@ import java.util.stream.DoubleStream;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Compares reads from a follower with reads from the leader. Started by {@code bench/compare/follower-reads.sh}. */
@@ -48,23 +48,14 @@ public final class CompareFollowerReads implements Callable<Integer> {
             description = "Length of the measurement. Default: ${DEFAULT-VALUE}.")
     int seconds = 20;
 
-    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker. Default: ${DEFAULT-VALUE}.")
-    String heap = "1g";
-
-    @Option(names = "--port-offset", paramLabel = "P", description = "Added to every port. Default: ${DEFAULT-VALUE}.")
-    int portOffset = 12_000;
-
-    @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Directory for data and logs.")
-    Path dir = Path.of("");
+    @Mixin
+    ClusterOptions clusters = new ClusterOptions();
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
             description = "json prints the percentiles of each consumer.")
     Output output = Output.TABLE;
-
-    @Option(names = "--home", required = true, hidden = true)
-    Path home = Path.of("");
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new CompareFollowerReads())
@@ -90,16 +81,11 @@ public final class CompareFollowerReads implements Callable<Integer> {
     }
 
     private Map<String, Latencies> measure() {
-        GqCluster cluster = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
-        Thread onInterrupt = new Thread(cluster::stop, "compare-interrupt");
-        Runtime.getRuntime().addShutdownHook(onInterrupt);
-        try {
+        GqCluster cluster = clusters.gq();
+        try (var unused = new StopGuard(cluster)) {
             System.err.println("starting gq");
             cluster.startInRacks(FollowerReadRun.RACKS);
             return new FollowerReadRun(cluster, System.err).run(rate, Duration.ofSeconds(seconds));
-        } finally {
-            cluster.stop();
-            Runtime.getRuntime().removeShutdownHook(onInterrupt);
         }
     }
 

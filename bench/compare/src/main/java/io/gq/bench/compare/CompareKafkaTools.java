@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures gq's Kafka listener and Kafka with the same Kafka programs. Started by {@code bench/compare/kafka-tools.sh}. */
@@ -78,14 +79,8 @@ public final class CompareKafkaTools implements Callable<Integer> {
                     "Repeat unmeasured runs on each new cluster for at least this long. Unless --commits is 0, half of the time goes to transactions. Default: 1, which gives one run of each kind.")
     int warmUpSeconds = 1;
 
-    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker. Default: ${DEFAULT-VALUE}.")
-    String heap = "1g";
-
-    @Option(names = "--port-offset", paramLabel = "P", description = "Added to every port. Default: ${DEFAULT-VALUE}.")
-    int portOffset = 12_000;
-
-    @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Directory for data and logs.")
-    Path dir = Path.of("");
+    @Mixin
+    ClusterOptions clusters = new ClusterOptions();
 
     @Option(
             names = {"-o", "--output"},
@@ -93,9 +88,6 @@ public final class CompareKafkaTools implements Callable<Integer> {
             description =
                     "json prints a line per system: {cluster, produce_mb_s, consume_mb_s, transactions, failover}.")
     Output output = Output.TABLE;
-
-    @Option(names = "--home", required = true, hidden = true)
-    Path home = Path.of("");
 
     @Option(names = "--kafka-jars", required = true, hidden = true)
     Path kafkaJars = Path.of("");
@@ -118,13 +110,12 @@ public final class CompareKafkaTools implements Callable<Integer> {
                     records, runs, kills, commits, warmUpSeconds);
             return CommandLine.ExitCode.USAGE;
         }
-        var gq = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
-        var kafka =
-                new KafkaCluster(kafkaVersion, kafkaJars, dir.resolve("kafka").toAbsolutePath(), portOffset, heap);
+        var gq = clusters.gq();
+        var kafka = clusters.kafka(kafkaVersion, kafkaJars);
         try {
-            JsonNode ours = measure(gq, gq.kafkaBootstrap(), gq::target, dir.resolve("gq/logs"));
+            JsonNode ours = measure(gq, gq.kafkaBootstrap(), gq::target, clusters.dir.resolve("gq/logs"));
             JsonNode theirs =
-                    measure(kafka, kafka.bootstrap(), () -> new KafkaTarget(kafka), dir.resolve("kafka/logs"));
+                    measure(kafka, kafka.bootstrap(), () -> new KafkaTarget(kafka), clusters.dir.resolve("kafka/logs"));
             System.out.print(output == Output.JSON ? ours + "\n" + theirs + "\n" : table(ours, theirs));
             return CommandLine.ExitCode.OK;
         } catch (DrillFailure | CompareFailure | GqException | KafkaException e) {
@@ -135,9 +126,7 @@ public final class CompareKafkaTools implements Callable<Integer> {
 
     private JsonNode measure(Cluster cluster, String bootstrap, Supplier<DrillTarget> connect, Path logs)
             throws DrillFailure, JsonProcessingException {
-        Thread onInterrupt = new Thread(cluster::stop, "compare-interrupt");
-        Runtime.getRuntime().addShutdownHook(onInterrupt);
-        try {
+        try (var unused = new StopGuard(cluster)) {
             System.err.println("starting " + cluster.name());
             cluster.start();
             try (DrillTarget target = new KafkaProducerTarget(connect.get(), bootstrap)) {
@@ -152,9 +141,6 @@ public final class CompareKafkaTools implements Callable<Integer> {
                 }
                 return result;
             }
-        } finally {
-            cluster.stop();
-            Runtime.getRuntime().removeShutdownHook(onInterrupt);
         }
     }
 

@@ -6,7 +6,6 @@ import io.gq.bench.compare.OverloadRun.Result;
 import io.gq.bench.load.BenchReport;
 import io.gq.client.GqException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +16,7 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Compares the throughput of overloaded brokers with what their CPU allows. Started by {@code bench/compare/overload.sh}. */
@@ -65,23 +65,14 @@ public final class CompareOverload implements Callable<Integer> {
             description = "Length of each measurement. Default: ${DEFAULT-VALUE}.")
     int seconds = 20;
 
-    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker. Default: ${DEFAULT-VALUE}.")
-    String heap = "1g";
-
-    @Option(names = "--port-offset", paramLabel = "P", description = "Added to every port. Default: ${DEFAULT-VALUE}.")
-    int portOffset = 12_000;
-
-    @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Directory for data and logs.")
-    Path dir = Path.of("");
+    @Mixin
+    ClusterOptions clusters = new ClusterOptions();
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
             description = "json prints one object for each row.")
     Output output = Output.TABLE;
-
-    @Option(names = "--home", required = true, hidden = true)
-    Path home = Path.of("");
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new CompareOverload())
@@ -114,10 +105,8 @@ public final class CompareOverload implements Callable<Integer> {
     }
 
     private List<Map<String, Object>> measure() throws InterruptedException {
-        GqCluster cluster = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
-        Thread onInterrupt = new Thread(cluster::stop, "compare-interrupt");
-        Runtime.getRuntime().addShutdownHook(onInterrupt);
-        try {
+        GqCluster cluster = clusters.gq();
+        try (var unused = new StopGuard(cluster)) {
             System.err.println("starting gq");
             cluster.start();
             List<Map<String, Object>> rows = new ArrayList<>();
@@ -130,9 +119,6 @@ public final class CompareOverload implements Callable<Integer> {
                 }
             }
             return rows;
-        } finally {
-            cluster.stop();
-            Runtime.getRuntime().removeShutdownHook(onInterrupt);
         }
     }
 

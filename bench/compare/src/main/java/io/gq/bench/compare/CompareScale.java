@@ -20,6 +20,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Compares catch-up and the cost of many partitions. Started by {@code bench/compare/scale.sh}. */
@@ -64,23 +65,14 @@ public final class CompareScale implements Callable<Integer> {
             description = "Load on each new cluster before it is measured. Default: ${DEFAULT-VALUE}.")
     int warmUpSeconds;
 
-    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker. Default: ${DEFAULT-VALUE}.")
-    String heap = "1g";
-
-    @Option(names = "--port-offset", paramLabel = "P", description = "Added to every port. Default: ${DEFAULT-VALUE}.")
-    int portOffset = 12_000;
-
-    @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Directory for data and logs.")
-    Path dir = Path.of("");
+    @Mixin
+    ClusterOptions clusters = new ClusterOptions();
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
             description = "json prints an object with the figures of each system.")
     Output output = Output.TABLE;
-
-    @Option(names = "--home", required = true, hidden = true)
-    Path home = Path.of("");
 
     @Option(names = "--kafka-jars", required = true, hidden = true)
     Path kafkaJars = Path.of("");
@@ -106,14 +98,13 @@ public final class CompareScale implements Callable<Integer> {
         Map<String, Map<Figure, Double>> results = new LinkedHashMap<>();
         try {
             if (only.contains(Subject.GQ)) {
-                results.put("gq", measureGq(home, "gq"));
+                results.put("gq", measureGq(clusters.gq()));
             }
             if (baseline != null) {
-                results.put("baseline", measureGq(baseline.toAbsolutePath(), "baseline"));
+                results.put("baseline", measureGq(clusters.gq(baseline.toAbsolutePath(), "baseline")));
             }
             if (only.contains(Subject.KAFKA)) {
-                var kafka = new KafkaCluster(
-                        kafkaVersion, kafkaJars, dir.resolve("kafka").toAbsolutePath(), portOffset, heap);
+                var kafka = clusters.kafka(kafkaVersion, kafkaJars);
                 results.put(kafka.name(), measure(kafka, () -> new KafkaTarget(kafka)));
             }
         } catch (DrillFailure | CompareFailure | GqException | KafkaException e) {
@@ -124,24 +115,18 @@ public final class CompareScale implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private Map<Figure, Double> measureGq(Path project, String name) throws DrillFailure {
-        var gq = new GqCluster(project, dir.resolve(name).toAbsolutePath(), portOffset, heap);
+    private Map<Figure, Double> measureGq(GqCluster gq) throws DrillFailure {
         return measure(gq, gq::target);
     }
 
     private Map<Figure, Double> measure(Cluster cluster, Supplier<DrillTarget> connect) throws DrillFailure {
-        Thread onInterrupt = new Thread(cluster::stop, "compare-interrupt");
-        Runtime.getRuntime().addShutdownHook(onInterrupt);
-        try {
+        try (var unused = new StopGuard(cluster)) {
             System.err.println("starting " + cluster.name());
             cluster.start();
             WarmUp.withSmallRecords(cluster, Duration.ofSeconds(warmUpSeconds), System.err);
             try (DrillTarget target = connect.get()) {
                 return new ScaleRun(cluster, target, Duration.ofSeconds(seconds), System.err).run(kills, partitions);
             }
-        } finally {
-            cluster.stop();
-            Runtime.getRuntime().removeShutdownHook(onInterrupt);
         }
     }
 
