@@ -224,7 +224,10 @@ public final class GqClient implements AutoCloseable {
             return this;
         }
 
-        /** Sets how long to wait for a response before treating a broker as unresponsive. The default is 2 s. */
+        /**
+         * Sets how long to wait for a response before treating a broker as unresponsive. The default is 2 s. A producer waits up to eight
+         * times as long for a broker that has just acknowledged slowly.
+         */
         public Builder requestTimeout(Duration timeout) {
             requestTimeout = timeout;
             return this;

@@ -36,6 +36,7 @@ final class BrokerLink {
     private final SenderLoop loop;
     private final Throttling producerThrottling;
     private final Throttling throttling = new Throttling();
+    private final ResponseTimes responseTimes;
     private final Map<Long, Attempt> unanswered = new HashMap<>();
     private final Set<PartitionSender> waiting = new LinkedHashSet<>();
     private @Nullable ProduceStream stream;
@@ -54,6 +55,12 @@ final class BrokerLink {
         this.runtime = runtime;
         this.loop = loop;
         this.producerThrottling = producerThrottling;
+        this.responseTimes = new ResponseTimes(runtime.config().requestTimeout().toNanos());
+    }
+
+    /** How long a request may go unanswered at present. */
+    long timeoutNanos(long nowNanos) {
+        return responseTimes.timeoutNanos(nowNanos);
     }
 
     Throttling throttling() {
@@ -166,6 +173,9 @@ final class BrokerLink {
             lastHeardNanos = runtime.outside().nanoTime().getAsLong();
             Attempt attempt = unanswered.remove(answer.getCorrelationId());
             if (attempt != null) {
+                if (!answer.hasError()) {
+                    responseTimes.acknowledged(attempt.batch().sentNanos, lastHeardNanos);
+                }
                 attempt.sender().answered(attempt, answer);
             }
         }

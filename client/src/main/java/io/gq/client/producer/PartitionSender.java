@@ -314,8 +314,9 @@ final class PartitionSender {
         if (!currentTarget && config.idempotent()) {
             return; // it is about to be resent; without idempotence only the former leader's response can complete it
         }
-        long patience = target.patienceNanos(requestTimeoutNanos);
-        long silentSince = host.link(first.sentTo).throttling().timeoutStart(first.sentNanos);
+        BrokerLink link = host.link(first.sentTo);
+        long patience = Math.max(target.patienceNanos(requestTimeoutNanos), link.timeoutNanos(now));
+        long silentSince = link.throttling().timeoutStart(first.sentNanos);
         if (now - silentSince < patience) {
             return;
         }
@@ -325,7 +326,7 @@ final class PartitionSender {
         GqException reason = new GqException(
                 ErrorCode.TIMEOUT,
                 "broker " + first.sentTo + " did not respond within " + patience / 1_000_000 + " ms");
-        if (!host.link(first.sentTo).abandonIfSilentSince(silentSince)) {
+        if (!link.abandonIfSilentSince(silentSince)) {
             openOutcome(new BrokerLink.Attempt(this, first, first.generation, first.numbering), reason);
         }
     }
@@ -410,16 +411,16 @@ final class PartitionSender {
         batch.sentNanos = now;
         batch.sentTo = target.node();
         batch.postponeDeadline(throttling);
-        long left = Math.min(batch.deadlineNanos - now, requestTimeoutNanos / 4 * 3);
-        host.link(target.node())
-                .send(
-                        ProduceRequest.newBuilder()
-                                .setTopic(topic.ref())
-                                .setPartition(tp.partition())
-                                .setTransactionalId(host.transactionalId())
-                                .setBatch(UnsafeByteOperations.unsafeWrap(batch.encode()))
-                                .setTimeoutMs((int) Math.max(1, left / 1_000_000)),
-                        new BrokerLink.Attempt(this, batch, target.generation(), batch.numbering));
+        BrokerLink link = host.link(target.node());
+        long left = Math.min(batch.deadlineNanos - now, link.timeoutNanos(now) / 4 * 3);
+        link.send(
+                ProduceRequest.newBuilder()
+                        .setTopic(topic.ref())
+                        .setPartition(tp.partition())
+                        .setTransactionalId(host.transactionalId())
+                        .setBatch(UnsafeByteOperations.unsafeWrap(batch.encode()))
+                        .setTimeoutMs((int) Math.max(1, left / 1_000_000)),
+                new BrokerLink.Attempt(this, batch, target.generation(), batch.numbering));
         return true;
     }
 

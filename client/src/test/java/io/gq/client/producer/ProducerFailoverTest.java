@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,28 @@ class ProducerFailoverTest {
             producer.sendAndWait(ProducerRecord.ofText("t", "v2"));
         }
         assertThat(log(cluster)).isEqualTo(values(0, 3));
+    }
+
+    @Test
+    void shouldNotResendWhileTheBrokerWorksThroughEarlierRequests() {
+        int partitions = 35;
+        cluster.createTopic("many", partitions);
+        for (int p = 0; p < partitions; p++) {
+            cluster.moveLeader(new TopicPartition("many", p), 1);
+        }
+        cluster.troubles((broker, tp) -> {
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos()); // all together exceed the default timeout
+            return Trouble.NONE;
+        });
+        try (GqClient usual = GqClient.connect(cluster.bootstrap());
+                Producer producer = usual.producer().build()) {
+            List<CompletableFuture<RecordMetadata>> futures = new ArrayList<>();
+            for (int p = 0; p < partitions; p++) {
+                futures.add(producer.send(ProducerRecord.ofText("many", "v").toPartition(p)));
+            }
+            futures.forEach(CompletableFuture::join);
+        }
+        assertThat(cluster.broker(1).produceRequests()).isEqualTo(partitions);
     }
 
     @Test
