@@ -123,7 +123,7 @@ public final class LoggedGroup implements WriteAheadLog.Member, AutoCloseable {
         WriteAheadLog.Member current;
         synchronized (this) {
             if (claimed) {
-                throw new IOException("a group is being opened or deleted");
+                throw new ClaimedException();
             }
             replay();
             current = owner;
@@ -138,5 +138,14 @@ public final class LoggedGroup implements WriteAheadLog.Member, AutoCloseable {
             current = owner;
         }
         return current.carry(carrier);
+    }
+
+    /** The records cannot be synced now, but will be handed over or discarded. */
+    static final class ClaimedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ClaimedException() {
+            super("a group is being opened or deleted");
+        }
     }
 }

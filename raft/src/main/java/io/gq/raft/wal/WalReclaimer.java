@@ -168,6 +168,9 @@ final class WalReclaimer {
             parts.remove(0);
             pauses.set(0);
             return true;
+        } catch (LoggedGroup.ClaimedException e) {
+            LOG.debug("keeping a file of the write-ahead log file={} cause={}", part.file.path(), e.getMessage());
+            return false;
         } catch (IOException e) {
             LOG.warn("keeping a file of the write-ahead log file={} cause={}", part.file.path(), e.toString());
             return false;
