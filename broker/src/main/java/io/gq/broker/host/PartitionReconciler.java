@@ -99,6 +99,7 @@ public final class PartitionReconciler {
                 deleted.partitions().forEach(p -> ask(p.group()));
             }
         }
+        tasks.keySet().removeIf(this::isGone);
         if (current) {
             host.known().forEach(group -> {
                 if (!image.knowsGroup(group)) {
@@ -106,6 +107,11 @@ public final class PartitionReconciler {
                 }
             });
         }
+    }
+
+    /** Uses the latest image, because another thread may just have asked for a group of it. */
+    private boolean isGone(GroupId group) {
+        return !images.image().knowsGroup(group) && !host.holds(group);
     }
 
     /** The group stopped by itself, or something it waits for changed. */

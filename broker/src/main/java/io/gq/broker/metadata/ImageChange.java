@@ -7,6 +7,8 @@ import io.gq.core.GroupId;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the partitions that a change of the metadata concerns, so that the others need not be woken. */
@@ -37,6 +39,21 @@ public record ImageChange(ClusterImage before, ClusterImage after) {
             }
         }
         return groups;
+    }
+
+    /** The groups whose topic or tombstone the controller has dropped. A recovery, which lowers the version, drops none for good. */
+    public Set<GroupId> gone() {
+        if (after.version() <= before.version() || after.sharesTopics(before)) {
+            return Set.of();
+        }
+        return Stream.concat(
+                        before.topics().stream()
+                                .filter(topic -> after.topic(topic.id()).isEmpty())
+                                .flatMap(topic -> topic.partitions().stream()),
+                        before.deletedTopics().stream().flatMap(deleted -> deleted.partitions().stream()))
+                .map(PartitionImage::group)
+                .filter(group -> !after.knowsGroup(group))
+                .collect(Collectors.toSet());
     }
 
     private static boolean isIn(@Nullable TopicImage topic, PartitionImage partition) {

@@ -109,10 +109,15 @@ public final class LeaderTable {
 
     /** The groups are gone. */
     public void forget(Set<GroupId> groups) {
-        leaders.keySet().removeAll(groups);
-        lastLeaders.keySet().removeAll(groups);
-        ends.keySet().removeAll(groups);
-        groups.forEach(changes::add);
+        synchronized (applied) {
+            for (GroupId group : groups) {
+                lastLeaders.remove(group);
+                ends.remove(group);
+                if (leaders.remove(group) != null) {
+                    changes.add(group);
+                }
+            }
+        }
     }
 
     /** Rises after each change of a leader, and before the listeners are called. */

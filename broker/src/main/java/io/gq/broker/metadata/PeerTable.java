@@ -174,7 +174,7 @@ public final class PeerTable {
     }
 
     /** True where the node was heard within the span. */
-    public boolean heardWithin(NodeId node, long spanNanos, long nowNanos) {
+    boolean heardWithin(NodeId node, long spanNanos, long nowNanos) {
         PeerState state = states.get(node);
         return state != null && nowNanos - state.heardNanos() <= spanNanos;
     }

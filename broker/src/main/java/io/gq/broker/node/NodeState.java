@@ -7,9 +7,11 @@ import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.host.LedPartitions;
 import io.gq.broker.host.LocalMember;
+import io.gq.broker.metadata.ImageChange;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metadata.NewPartitions;
+import io.gq.broker.metadata.PeerSilence;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.broker.metrics.FlowHistory;
 import io.gq.broker.peer.Mesh;
@@ -20,11 +22,12 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
 import io.gq.core.activity.ClientConnections;
 import io.gq.core.backup.PauseGate;
+import io.gq.core.replication.BrokerHealth;
 import io.gq.raft.GroupReplica;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** What a node holds in memory of itself and of the others. Empty at first; its parts fill it as they start, and share it. */
@@ -37,6 +40,7 @@ public final class NodeState {
     private final LocalMember member = new LocalMember();
     private final PauseGate pauseGate = new PauseGate();
     private final TenantStorage tenants = new TenantStorage();
+    private final PeerSilence silence;
     private final ClusterClock clock;
     private final CatchUp catchUp = new CatchUp(this::openReplicas);
     private final ImageHolder images;
@@ -56,6 +60,8 @@ public final class NodeState {
         this.images = new ImageHolder(ClusterImage.EMPTY, runtime.threads().metadata());
         this.newPartitions = new NewPartitions(images, runtime.nanoClock());
         images.onImage(image -> newPartitions.update());
+        AtomicReference<ClusterImage> seen = new AtomicReference<>(ClusterImage.EMPTY);
+        images.onImage(image -> leaders.forget(new ImageChange(seen.getAndSet(image), image).gone()));
         this.led = new LedPartitions(
                 hosted,
                 images,
@@ -64,10 +70,11 @@ public final class NodeState {
                 runtime.threads().rounds(),
                 runtime.nanoClock());
         BrokerConfig config = runtime.config();
+        this.silence = new PeerSilence(peers, config.cluster().heartbeatInterval(), this::health, runtime.nanoClock());
         this.followerReads = new FollowerReads(
-                config.rack(), config.fetch(), silence(), hosted, leaders, catchUp, runtime.nanoClock());
+                config.rack(), config.fetch(), silence.limit(), hosted, leaders, catchUp, runtime.nanoClock());
         this.redirects = new ReadRedirects(
-                config.rack(), config.fetch().followerReads(), silence(), images::image, hosted, this::isRunning);
+                config.rack(), config.fetch().followerReads(), silence.limit(), images::image, hosted, this::isRunning);
     }
 
     /** What the other brokers say of themselves. */
@@ -147,16 +154,18 @@ public final class NodeState {
         return stopping.compareAndSet(false, true);
     }
 
-    /** Silence after which another broker's claims to leadership no longer count here. */
-    public Duration silence() {
-        return runtime.config().cluster().heartbeatInterval().multipliedBy(3);
+    public PeerSilence silence() {
+        return silence;
     }
 
     /** Whether another broker counts as running; this node always does. */
     public boolean heardLately(NodeId other) {
-        return other.equals(runtime.node())
-                || peers.heardWithin(
-                        other, silence().toNanos(), runtime.nanoClock().getAsLong());
+        return other.equals(runtime.node()) || silence.isHeard(other);
+    }
+
+    private BrokerHealth health(NodeId other) {
+        Mesh mesh = member.mesh();
+        return mesh == null ? BrokerHealth.UNKNOWN : mesh.health(other);
     }
 
     /** The mesh notices a failure sooner than missing heartbeats do. */

@@ -2,6 +2,7 @@ package io.gq.broker.peer;
 
 import io.gq.broker.metadata.FollowerReport;
 import io.gq.broker.metadata.LeaderTable;
+import io.gq.broker.metadata.PeerSilence;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -75,7 +76,7 @@ public final class Heartbeats {
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final Duration interval;
-    private final Duration silence;
+    private final PeerSilence silence;
     private final AtomicBoolean soon = new AtomicBoolean();
     private final AtomicBoolean news = new AtomicBoolean();
     private final long run;
@@ -128,7 +129,7 @@ public final class Heartbeats {
             Scheduler scheduler,
             LongSupplier nanoClock,
             Duration interval,
-            Duration silence) {
+            PeerSilence silence) {
         this.node = node;
         this.clusterId = clusterId;
         this.run = run;
@@ -249,6 +250,7 @@ public final class Heartbeats {
         boolean hasNews = news.getAndSet(false);
         Self now = self.get();
         if (regular) {
+            silence.tick();
             report = ownFollowers.get();
         }
         Set<GroupId> changed = claims.read(regular);
@@ -302,8 +304,11 @@ public final class Heartbeats {
         recipient.owed = false;
         recipient.awaited = true;
         Reading own = new Reading(request.getWallClockMs(), nanoClock.getAsLong());
-        CompletableFuture<HeartbeatResponse> answer =
-                clients.call(other, PeerGrpc.getHeartbeatMethod(), request, silence.toMillis());
+        CompletableFuture<HeartbeatResponse> answer = clients.call(
+                other,
+                PeerGrpc.getHeartbeatMethod(),
+                request,
+                silence.limit(other).toMillis());
         CompletableFuture<?> unused = answer.whenComplete((response, failure) -> {
             boolean taken = failure == null && response.getTakesChanges();
             if (failure == null && !taken && request.getBaseBeat() != 0) {
@@ -339,9 +344,8 @@ public final class Heartbeats {
     }
 
     private void dropTheSilent() {
-        long now = nanoClock.getAsLong();
         for (NodeId other : peers.states().keySet()) {
-            if (!peers.heardWithin(other, silence.toNanos(), now)) {
+            if (!silence.isHeard(other)) {
                 leaders.silent(other);
                 leaderless.accept(other, Leaderless.NONE);
             }

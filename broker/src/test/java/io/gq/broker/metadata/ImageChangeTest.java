@@ -60,6 +60,17 @@ final class ImageChangeTest {
     }
 
     @Test
+    void shouldCountAGroupAsGoneUnlessARecoveryHasLoweredTheVersion() {
+        ClusterImage without = ClusterImage.EMPTY.change(0).topic(mails).build();
+        ClusterImage later = before.change(5).build();
+
+        assertThat(new ImageChange(before, without.change(1).build()).gone())
+                .containsExactlyInAnyOrder(group(1, 0), group(1, 1));
+        assertThat(new ImageChange(before, later).gone()).isEmpty();
+        assertThat(new ImageChange(later, without).gone()).isEmpty();
+    }
+
+    @Test
     void shouldConcernOnlyThePartitionThatMovesUnlessImagesWereSkipped() {
         ClusterImage moved = before.change(1)
                 .topic(orders.withPartitions(List.of(partition(1, 0, 1), partition(1, 1, 2))))

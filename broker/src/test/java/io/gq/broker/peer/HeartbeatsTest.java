@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.broker.metadata.FollowerReport;
 import io.gq.broker.metadata.LeaderTable;
+import io.gq.broker.metadata.PeerSilence;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.replication.BrokerHealth;
 import io.gq.core.time.ClockAgreement;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.Endpoint;
@@ -33,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -57,6 +60,7 @@ class HeartbeatsTest {
     private final Heartbeats heartbeats = heartbeats(clients);
 
     private Heartbeats heartbeats(PeerClients through) {
+        LongSupplier nanoClock = () -> scheduler.clock().instant().toEpochMilli() * 1_000_000;
         return new Heartbeats(
                 ONE,
                 "c",
@@ -72,9 +76,9 @@ class HeartbeatsTest {
                 leaderless::put,
                 followers::put,
                 scheduler,
-                () -> scheduler.clock().instant().toEpochMilli() * 1_000_000,
+                nanoClock,
                 Duration.ofMillis(500),
-                Duration.ofMinutes(1));
+                new PeerSilence(peers, Duration.ofSeconds(20), node -> BrokerHealth.ALIVE, nanoClock));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.gq.broker.Broker;
 import io.gq.broker.MovableBroker;
 import io.gq.client.ClientTls;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -203,6 +205,26 @@ public final class FixtureBroker implements AutoCloseable {
 
     public long pid() {
         return process().pid();
+    }
+
+    /** The number of live objects of each class in a broker's process. */
+    public Map<String, Long> liveObjects() {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        try (BufferedReader histogram = new ProcessBuilder(jcmd, Long.toString(pid()), "GC.class_histogram")
+                .start()
+                .inputReader(StandardCharsets.UTF_8)) {
+            Map<String, Long> counts = histogram
+                    .lines()
+                    .map(line -> line.strip().split(" +"))
+                    .filter(fields -> fields.length > 3 && fields[0].endsWith(":"))
+                    .collect(Collectors.toMap(fields -> fields[3], fields -> Long.parseLong(fields[1]), Long::sum));
+            if (counts.isEmpty()) {
+                throw new IllegalStateException("jcmd printed no histogram of broker " + node());
+            }
+            return counts;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** SIGKILL; returns when the process is gone. */
