@@ -93,6 +93,7 @@ final class NodeDuties {
                         runtime.node(), state.images(), state.leaders(), state.hosted(), services.replicas()),
                 node -> leaders.takesOverWithRoom(node)
                         && leaders.mesh().alive().contains(node),
+                node -> host.rafts().stream().anyMatch(raft -> raft.isBacklogged(node)),
                 scheduler,
                 runtime.nanoClock());
         fullDisk = new FullDiskHandover(diskFull, leaders::handOverForRoom, scheduler, threads.calls());

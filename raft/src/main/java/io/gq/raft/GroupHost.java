@@ -50,6 +50,11 @@ public interface GroupHost extends AutoCloseable {
     /** The node is there again after a silence: connections over which it owes answers are made anew. */
     void reconnect(NodeId to);
 
+    /** Whether requests to the node wait in a long queue at present. */
+    default boolean isBacklogged(NodeId to) {
+        return false;
+    }
+
     /**
      * Opens a group: creates it, or recovers what is on disk. Blocks while the files are read.
      *

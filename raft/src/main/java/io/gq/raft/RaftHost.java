@@ -237,6 +237,11 @@ public final class RaftHost implements GroupHost {
     }
 
     @Override
+    public boolean isBacklogged(NodeId to) {
+        return transport().isBacklogged(to);
+    }
+
+    @Override
     public RatisGroup open(GroupId group, Collection<PeerId> founders, StateMachineFactory factory) {
         return open(group, List.copyOf(founders), factory, false, LogPosition.NONE);
     }

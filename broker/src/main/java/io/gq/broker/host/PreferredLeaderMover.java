@@ -61,6 +61,7 @@ public final class PreferredLeaderMover {
     private BalanceConfig config;
     private final Supplier<List<MisplacedLeader>> misplaced;
     private final Predicate<NodeId> takesOver;
+    private final Predicate<NodeId> backlogged;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final Map<Misplacement, Long> waitingSince = new HashMap<>();
@@ -80,16 +81,22 @@ public final class PreferredLeaderMover {
     private long restUntil;
     private Scheduler.Cancellable ticking = () -> {};
 
-    /** @param takesOver whether a node is alive, not stopping, and has room on its disk */
+    /**
+     * @param takesOver whether a node is alive, not stopping, and has room on its disk
+     * @param backlogged whether requests to a node wait in a long queue. It would start its election after the move has timed out and the
+     *     log has grown, and so depose the leader without winning
+     */
     public PreferredLeaderMover(
             BalanceConfig config,
             Supplier<List<MisplacedLeader>> misplaced,
             Predicate<NodeId> takesOver,
+            Predicate<NodeId> backlogged,
             Scheduler scheduler,
             LongSupplier nanoClock) {
         this.config = config;
         this.misplaced = misplaced;
         this.takesOver = takesOver;
+        this.backlogged = backlogged;
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
     }
@@ -148,8 +155,12 @@ public final class PreferredLeaderMover {
     /** Also runs after each success. At a few moves per tick, thousands of leaders would take a quarter of an hour. */
     private synchronized void moveDue() {
         long now = nanoClock.getAsLong();
-        while (!due.isEmpty() && mayMove(now)) {
-            Map.Entry<Misplacement, MisplacedLeader> next = due.remove();
+        for (var waiting = due.iterator(); waiting.hasNext() && mayMove(now); ) {
+            Map.Entry<Misplacement, MisplacedLeader> next = waiting.next();
+            if (backlogged.test(next.getKey().preferred())) {
+                continue;
+            }
+            waiting.remove();
             if (isReady(next.getValue())) {
                 waitingSince.remove(next.getKey());
                 move(next.getValue(), now);

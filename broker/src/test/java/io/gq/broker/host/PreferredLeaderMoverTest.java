@@ -29,6 +29,7 @@ class PreferredLeaderMoverTest {
     private final AtomicLong nanos = new AtomicLong();
     private final List<PreferredLeaderMover.MisplacedLeader> misplaced = new ArrayList<>();
     private final Set<NodeId> there = new HashSet<>(Set.of(OTHER));
+    private final Set<NodeId> backlogged = new HashSet<>();
     private final Queue<Runnable> soon = new ArrayDeque<>();
     private final PreferredLeaderMover mover = mover(true);
 
@@ -91,6 +92,24 @@ class PreferredLeaderMoverTest {
         pass(DELAY);
         mover.tick();
         assertThat(leader.moves).isEqualTo(1);
+    }
+
+    @Test
+    void shouldPostponeOnlyTheMovesToABackloggedBrokerWithoutRestartingTheirDelay() {
+        FakeLeader postponed = leader(0);
+        FakeLeader unaffected = leader(1);
+        unaffected.preferred = new NodeId(3);
+        there.add(unaffected.preferred);
+        backlogged.add(OTHER);
+        mover.tick();
+        pass(DELAY);
+        mover.tick();
+        assertThat(postponed.moves).isZero();
+        assertThat(unaffected.moves).isOne();
+
+        backlogged.clear();
+        mover.tick();
+        assertThat(postponed.moves).isOne();
     }
 
     @Test
@@ -191,6 +210,7 @@ class PreferredLeaderMoverTest {
                 config(false),
                 () -> misplaced,
                 there::contains,
+                backlogged::contains,
                 new Scheduler() {
                     @Override
                     public Cancellable after(Duration delay, Runnable task) {
@@ -215,6 +235,7 @@ class PreferredLeaderMoverTest {
                 config(enabled),
                 () -> misplaced,
                 there::contains,
+                backlogged::contains,
                 new Scheduler() {
                     @Override
                     public Cancellable after(Duration delay, Runnable task) {

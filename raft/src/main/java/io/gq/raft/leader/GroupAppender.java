@@ -97,6 +97,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private boolean asked;
     private boolean holdingBack;
     private boolean delayed;
+    private boolean waitsForRoom;
 
     public GroupAppender(
             RaftServer.Division division,
@@ -318,7 +319,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             holdingBack = more
                     && admission != null
                     && admission.mustWait(getFollower().getNextIndex());
-            boolean onlyHeartbeat = holdingBack || snapshot.isOpen() || !window.hasRoom() || !link.hasRoom();
+            boolean linkIsFull = !link.hasRoom();
+            queueForRoom(more && linkIsFull);
+            boolean onlyHeartbeat = holdingBack || snapshot.isOpen() || !window.hasRoom() || linkIsFull;
             boolean heartbeatDue = getHeartbeatWaitTimeMs() <= 0 && window.hasRoomForHeartbeat();
             boolean quiet = !more && !window.isProbing();
             if (quiet && readers.waitOn(node)) {
@@ -343,6 +346,15 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             callId = callId + 1;
             send(request);
         }
+    }
+
+    private void queueForRoom(boolean waits) {
+        if (waits && !waitsForRoom) {
+            link.waitForRoom(this);
+        } else if (!waits && waitsForRoom) {
+            link.stopWaiting(this);
+        }
+        waitsForRoom = waits;
     }
 
     /**
@@ -541,7 +553,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (!window.isCurrent(sent)) {
             return;
         }
-        if (window.failures() == 0 && !(cause instanceof NotOpenException)) {
+        if (window.failures() == 0 && link.isUp() && !(cause instanceof NotOpenException)) {
             LOG.info(
                     "append failed, sending again follower={} cause={}",
                     getFollower().getName(),

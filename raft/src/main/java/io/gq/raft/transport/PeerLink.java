@@ -61,7 +61,7 @@ public final class PeerLink {
 
     /** Who sends for long. */
     public interface User {
-        /** The connection is there again, or has room again. */
+        /** The connection is there again, or has room for a user that {@linkplain #waitForRoom waits} for it. */
         void onRoom();
     }
 
@@ -72,6 +72,8 @@ public final class PeerLink {
 
     /** When a peer is there again, a connection that has owed answers for so long waits for TCP's timer. */
     private static final long STUCK_MS = 500;
+
+    private static final long BACKLOG_NANOS = Duration.ofMillis(500).toNanos();
 
     private static final long ANSWER_WAIT_MS = 100;
 
@@ -88,7 +90,7 @@ public final class PeerLink {
 
     private record Outgoing(byte kind, MessageLite message, Reply reply) {}
 
-    private record Due(Reply reply, int bytes) {}
+    private record Due(Reply reply, int bytes, long sentNanos) {}
 
     private final String name;
     private final EventLoop loop;
@@ -104,6 +106,7 @@ public final class PeerLink {
     private @Nullable InetSocketAddress target;
     private final LongObjectMap<Due> due = new LongObjectHashMap<>();
     private volatile long dueBytes;
+    private volatile boolean backlogged;
     private final Queue<Outgoing> held = new ArrayDeque<>();
     private final List<CommitNotice> notices = new ArrayList<>();
     private boolean appended;
@@ -111,6 +114,7 @@ public final class PeerLink {
     private volatile boolean takesSuspensions;
     private final SuspendedGroups suspended;
     private final Set<User> users = new LinkedHashSet<>();
+    private final Set<User> waitingForRoom = new LinkedHashSet<>();
     private final Map<UUID, Runnable> openingWatchers = new LinkedHashMap<>();
     private volatile int userCount;
     private final AtomicInteger handed = new AtomicInteger();
@@ -159,6 +163,11 @@ public final class PeerLink {
         return now != null && now.isWritable() && dueBytes < DUE_BYTES_MAX;
     }
 
+    /** Whether the last response took over half a second, and others are still due. */
+    boolean isBacklogged() {
+        return backlogged;
+    }
+
     @SuppressWarnings("NonAtomicVolatileUpdate") // the event loop alone writes it
     private void addDueBytes(long bytes) {
         dueBytes += bytes;
@@ -190,8 +199,25 @@ public final class PeerLink {
     public void detach(User user) {
         loop.execute(() -> {
             users.remove(user);
+            waitingForRoom.remove(user);
             userCount = users.size();
         });
+    }
+
+    /**
+     * Queues an attached user until it {@linkplain #stopWaiting stops}. Room goes to those that have waited longest, or a few busy groups
+     * could keep all of it.
+     */
+    public void waitForRoom(User user) {
+        onLoop(() -> {
+            if (users.contains(user) && waitingForRoom.add(user) && hasRoom()) {
+                user.onRoom();
+            }
+        });
+    }
+
+    public void stopWaiting(User user) {
+        onLoop(() -> waitingForRoom.remove(user));
     }
 
     /** Runs the watcher when the peer has opened the group, and after each new connection, which has missed such notices. */
@@ -343,7 +369,7 @@ public final class PeerLink {
             reply.failed(new IOException("cannot send to " + name, e));
             return;
         }
-        due.put(call, new Due(reply, frame.readableBytes()));
+        due.put(call, new Due(reply, frame.readableBytes(), nanoTime()));
         addDueBytes(frame.readableBytes());
         to.write(frame, to.voidPromise());
         flushSoon();
@@ -475,6 +501,7 @@ public final class PeerLink {
         due.values().forEach(answer -> waiting.add(answer.reply()));
         due.clear();
         dueBytes = 0;
+        backlogged = false;
         held.forEach(outgoing -> waiting.add(outgoing.reply()));
         held.clear();
         waiting.forEach(reply -> reply.failed(cause));
@@ -573,6 +600,7 @@ public final class PeerLink {
             }
             boolean full = dueBytes >= DUE_BYTES_MAX;
             addDueBytes(-answered.bytes());
+            backlogged = !due.isEmpty() && nanoTime() - answered.sentNanos() > BACKLOG_NANOS;
             Reply reply = answered.reply();
             if (kind == Frame.ANSWER) {
                 reply.answered(body);
@@ -581,14 +609,14 @@ public final class PeerLink {
                 reply.failed(kind == Frame.NOT_OPEN ? new NotOpenException(reason) : new IOException(reason));
             }
             if (full && hasRoom()) {
-                List.copyOf(users).forEach(User::onRoom);
+                List.copyOf(waitingForRoom).forEach(User::onRoom);
             }
         }
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
             if (context.channel().isWritable()) {
-                List.copyOf(users).forEach(User::onRoom);
+                List.copyOf(waitingForRoom).forEach(User::onRoom);
             }
         }
 

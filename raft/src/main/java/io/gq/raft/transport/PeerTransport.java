@@ -223,6 +223,12 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
         });
     }
 
+    public boolean isBacklogged(NodeId node) {
+        return links.entrySet().stream()
+                .anyMatch(link ->
+                        link.getKey().node().equals(node) && link.getValue().isBacklogged());
+    }
+
     /** The connection that carries the group's appends to the peer. */
     public PeerLink link(RaftPeerId peer, Object group) {
         return link(

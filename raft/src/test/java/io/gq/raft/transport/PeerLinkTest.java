@@ -7,15 +7,19 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +31,9 @@ import org.junit.jupiter.api.Timeout;
 final class PeerLinkTest {
 
     private static final Duration NEVER = Duration.ofMinutes(5);
+    /** More than the buffers of the link and both sockets hold. */
+    private static final int LARGE_BYTES = 24 << 20;
+
     private static final MessageLite EMPTY = AppendEntriesRequestProto.getDefaultInstance();
 
     private final SystemIoThreads threads =
@@ -136,6 +143,59 @@ final class PeerLinkTest {
             link.detach(user);
             link.close();
             assertThat(call(link).failure()).contains("is closed");
+        }
+    }
+
+    @Test
+    void shouldGiveRoomToTheUsersThatHaveWaitedLongest() throws Exception {
+        try (RawPeer peer = new RawPeer()) {
+            address.set(peer.address());
+            PeerLink link = link(NEVER);
+            List<Integer> woken = new CopyOnWriteArrayList<>();
+            List<PeerLink.User> users = IntStream.range(0, 4)
+                    .<PeerLink.User>mapToObj(user -> () -> woken.add(user))
+                    .toList();
+            users.forEach(link::attach);
+            try (RawPeer.Accepted connection = peer.accept().hello()) {
+                await().until(() -> woken.size() >= users.size());
+                Result large = append(link, BytesValue.of(ByteString.copyFrom(new byte[LARGE_BYTES])));
+                await().until(() -> !link.hasRoom());
+                woken.clear();
+                IntStream.of(0, 3, 1).mapToObj(users::get).forEach(link::waitForRoom);
+                link.stopWaiting(users.get(0));
+                link.waitForRoom(users.get(0));
+                threads.loop(0).submit(() -> {}).sync();
+
+                connection.answer(connection.readCall());
+
+                assertThat(large.get(20, TimeUnit.SECONDS)).isEmpty();
+                assertThat(woken).startsWith(3, 1, 0).doesNotContain(2);
+            }
+            link.close();
+        }
+    }
+
+    @Test
+    void shouldBeBackloggedOnlyWhileSlowResponsesAreDue() throws Exception {
+        try (RawPeer peer = new RawPeer()) {
+            address.set(peer.address());
+            PeerLink link = link(NEVER);
+            Result first = call(link);
+            Result second = call(link);
+            try (RawPeer.Accepted connection = peer.accept().hello()) {
+                long firstCall = connection.readCall();
+                long secondCall = connection.readCall();
+                await().during(Duration.ofMillis(600)).until(() -> !link.isBacklogged());
+
+                connection.answer(firstCall);
+                first.get(20, TimeUnit.SECONDS);
+                assertThat(link.isBacklogged()).isTrue();
+
+                connection.answer(secondCall);
+                second.get(20, TimeUnit.SECONDS);
+                assertThat(link.isBacklogged()).isFalse();
+            }
+            link.close();
         }
     }
 
