@@ -69,7 +69,7 @@ enum PlantedRaftFault {
             "corrupt although its disk lost nothing|Lost entry|Logs differ"),
     NAME_OF_A_LOG_FILE_IS_NOT_SYNCED(
             "io/gq/raft/wal/GroupLogFiles",
-            "files.syncDirectory(directory);\n            segments.write(",
+            "segments.syncNames();\n            segments.write(",
             "segments.write(",
             "corrupt although its disk lost nothing|Lost entry"),
     COMMIT_NOTICE_IS_TAKEN_FOR_ANY_ENTRY_AT_ITS_INDEX(
