@@ -110,6 +110,8 @@ class JobCommandsTest {
         JobCli cli = new JobCli(cluster, folder, "recent");
         cli.enqueued(numbered(400, "{'id':'old#','type':'mail','batch':'b'}"), "--partitions 3");
         cli.enqueued(numbered(400, "{'id':'sms#','type':'sms','batch':'b'} {'id':'free#','type':'mail'}"), "");
+        // A leader stamps a job when it reads it, after the acknowledgement. This makes every leader catch up.
+        cli.ok("batch status b");
         cli.enqueued("{'id':'last','type':'mail','batch':'b'}", "");
 
         List<String> ids = new ArrayList<>();
