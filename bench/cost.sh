@@ -5,16 +5,22 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: cost.sh [--baseline DIR] [--rate N] [--producers N] [--partitions N] [--size SIZE] [--sync-delay MS] [--warm-up S] [--time S]
-               [--port-offset P]
+usage: cost.sh [--load NAME] [--baseline DIR] [--rate N] [--producers N] [--partitions N] [--size SIZE] [--sync-delay MS]
+               [--warm-up S] [--time S] [--port-offset P]
 
-Starts three brokers in a temporary directory and produces records without linger. Prints the thread wake-ups, write calls, syncs,
-allocated bytes and CPU time per record, for all brokers together and minus their idle rates. Write calls include socket sends.
+Starts three brokers in a temporary directory and runs a load. Prints the thread wake-ups, write calls, syncs, bytes written to files,
+allocated bytes and CPU time per unit of that load, for all brokers together and minus their idle rates. Write calls include socket sends.
 On a saturated machine, records share Raft entries, which lowers every count; the output shows how far.
 
+  --load NAME       produce             The SDK produces without linger (default). Counts are per record.
+                    consume             The SDK reads 256 MB repeatedly, at full speed. Per MB (1,000,000 bytes).
+                    kafka-consume       The same with Kafka's client.
+                    kafka-produce       Kafka's client produces batches of 64 KB at full speed. Per MB.
+                    kafka-tail          Each record goes to a random partition, and one Kafka consumer reads them all. Per record.
+                    kafka-transactions  Kafka's client commits one record to each of three partitions. Per transaction.
   --baseline DIR    Run the build in DIR at the same time, under the same load, so that both see the same machine.
-  --rate N          Records per second (default: 200). With 0, each producer keeps one record in flight.
-  --producers N     Number of producers (default: 1).
+  --rate N          Records or transactions per second (default: 200). With 0, each producer of the SDK keeps one record in flight.
+  --producers N     Number of producers in the load "produce" (default: 1).
   --partitions N    Number of partitions (default: 6).
   --size SIZE       Size of a record (default: 1KB).
   --sync-delay MS   Add this to every sync, to simulate a slow disk (default: 0).
@@ -26,10 +32,11 @@ Needs Linux and a C compiler. The brokers run with the optimizing compiler unles
 U
 }
 
-baseline="" rate=200 producers=1 partitions=6 size=1KB delay=0 warm_up=60 time=20 first_offset=3000
+load=produce baseline="" rate=200 producers=1 partitions=6 size=1KB delay=0 warm_up=60 time=20 first_offset=3000
 while [ $# -gt 0 ]; do
   case $1 in -h | --help) usage; exit 0 ;; esac
   case $1 in
+    --load) load=${2:-} ;;
     --baseline) baseline=${2:-} ;;
     --rate) rate=${2:-} ;;
     --producers) producers=${2:-} ;;
@@ -44,6 +51,15 @@ while [ $# -gt 0 ]; do
   [ -n "${2:-}" ] || usage_error "$1 needs a value"
   shift 2
 done
+# The load's unit, and the metric that counts it: its pattern, and how much of it makes one unit.
+REPLICAS=3
+case $load in
+  produce | kafka-tail) unit=record metric='^gq_partition_committed_records_total' per_unit=$REPLICAS ;;
+  consume | kafka-consume) unit=MB metric='^gq_fetch_bytes_total' per_unit=1000000 ;;
+  kafka-produce) unit=MB metric='^gq_produce_bytes_total' per_unit=1000000 ;;
+  kafka-transactions) unit=transaction metric='^gq_kafka_request_seconds_count.*"EndTxn"' per_unit=1 ;;
+  *) usage_error "--load: $load (expected: produce, consume, kafka-consume, kafka-produce, kafka-tail or kafka-transactions)" ;;
+esac
 whole_number --rate "$rate" 0 10000000
 whole_number --producers "$producers" 1 1000
 whole_number --partitions "$partitions" 1 1000
@@ -55,7 +71,6 @@ whole_number --port-offset "$first_offset" 0 45000
 [ -r /proc/self/io ] || fail "/proc/self/io is missing; this benchmark needs Linux with task accounting"
 command -v cc > /dev/null || fail "cc is not on the PATH; install a C compiler"
 
-REPLICAS=3
 builds=("$GQ_ROOT" ${baseline:+"$baseline"})
 loads=()
 work=$(mktemp -d "${TMPDIR:-/tmp}/gq-cost.XXXXXX")
@@ -94,9 +109,9 @@ sample_metrics() {
     [ $((attempts += 1)) -le 10 ] || fail "broker$2 of ${builds[$1]} does not serve its metrics"
   done
   # The JVM adds to its total when it collects; what is in Eden has been allocated since.
-  awk -v build="$1" -v node="$2" -v ms="$(now_ms)" '
+  awk -v build="$1" -v node="$2" -v ms="$(now_ms)" -v metric="$metric" '
     /^jvm_gc_memory_allocated_bytes_total|^jvm_memory_used_bytes.*Eden/ { sum["allocated"] += $NF }
-    /^gq_partition_committed_records_total/ { sum["records"] += $NF }
+    $0 ~ metric { sum["units"] += $NF }
     /^gq_partition_proposed_entries_total/ { sum["entries"] += $NF }
     END { for (counter in sum) printf "%s %s %s %.0f %s\n", build, counter, node, sum[counter], ms }' "$work/metrics"
 }
@@ -108,6 +123,7 @@ sample_process() {
       function emit(counter, source, value) { printf "%s %s %s %.0f %s\n", build, counter, source, value, ms }
       $1 == "Pid:" { thread = $2 }
       $1 == "voluntary_ctxt_switches:" { emit("wakeups", node "/" thread, $2) }
+      $1 == "write_bytes:" { emit("written", node, $2) }
       $1 == "syscw:" { writes = $2 }
       $1 == "stat" { emit("cpu", node, ($13 + $14) * 1e6 / tick) }
       $1 == "shim" { emit("syncs", node, $2); emit("writes", node, writes + $3) }'
@@ -120,27 +136,45 @@ measure() {
   { for_brokers sample_process; for_brokers sample_metrics; } | sed "s/^/$1 after /" >> "$work/samples"
 }
 
+# start_load <build's directory>: Linux shares the processors between sessions first, and each broker has its own.
+start_load() {
+  local seconds=$((warm_up + time + 300)) pace=(--rate "$rate")
+  local common=(--size "$size" --warm-up 0s --time "${seconds}s" --bootstrap "127.0.0.1:$(grpc_port 1)")
+  [ "$rate" -gt 0 ] || pace+=(--in-flight 1)
+  case $load in
+    produce) exec setsid "$1/bin/gq" bench produce --topic cost --producers "$producers" --linger 0ms "${pace[@]}" "${common[@]}" ;;
+    consume) exec setsid "$1/bin/gq" bench consume --partitions "$partitions" "${common[@]}" ;;
+    *)
+      exec setsid "$JAVA" "${options[@]}" -cp "${jar[0]}:$target/lib/*" io.gq.bench.compare.KafkaCostLoad \
+        "$load" "127.0.0.1:$(kafka_port 1)" cost "$partitions" "$size" "$rate" "$seconds"
+      ;;
+  esac
+}
+
 mkdir "$work/counts"
 cc -O2 -shared -fPIC -o "$work/syscalls.so" "$GQ_ROOT/bench/syscalls.c"
 build_missing
+if [[ $load == kafka-* ]]; then
+  # shellcheck disable=SC2034 # read by prepare.sh
+  train=false
+  . "$GQ_ROOT/bench/compare/prepare.sh"
+fi
+retention=()
+[ "$load" != kafka-produce ] || retention=(--config "retention_bytes=$((2048 / partitions))MB")
 for build in "${!builds[@]}"; do
   select_build "$build"
   say "starting ${builds[build]} ..."
   LD_PRELOAD=$work/syscalls.so COST_COUNTS=$work/counts COST_SYNC_DELAY_MS=$delay GQ_JIT=${GQ_JIT:-full} \
     "${builds[build]}/scripts/start-cluster.sh" --dir "$DIR" --port-offset "$OFFSET" > "$work/start.log" 2>&1 ||
     { cat "$work/start.log" >&2; fail "the cluster did not start"; }
-  "${builds[build]}/bin/gq-admin" create-topic cost --partitions "$partitions" --replicas "$REPLICAS" \
+  "${builds[build]}/bin/gq-admin" create-topic cost --partitions "$partitions" --replicas "$REPLICAS" ${retention[@]+"${retention[@]}"} \
     --bootstrap "127.0.0.1:$(grpc_port 1)" --timeout 10m > /dev/null
 done
 
 say "warming up for $warm_up s, then measuring for $time s ..."
-pace=(--rate "$rate")
-[ "$rate" -gt 0 ] || pace+=(--in-flight 1)
 for build in "${!builds[@]}"; do
   select_build "$build"
-  # Linux shares the processors between sessions first, and each broker has its own.
-  setsid "${builds[build]}/bin/gq" bench produce --topic cost --size "$size" --producers "$producers" --linger 0ms "${pace[@]}" --warm-up 0s \
-    --time "$((warm_up + time + 300))s" --bootstrap "127.0.0.1:$(grpc_port 1)" > "$work/load$build.log" 2>&1 &
+  start_load "${builds[build]}" > "$work/load$build.log" 2>&1 &
   loads+=($!)
 done
 sleep "$warm_up"
@@ -152,27 +186,28 @@ stop_loads
 sleep 3 # until the groups are suspended
 measure idle $((time / 2))
 
-awk -v builds=${#builds[@]} -v replicas="$REPLICAS" '
+awk -v builds=${#builds[@]} -v unit="$unit" -v per_unit="$per_unit" '
   { counter = $1 " " $3 " " $4; source = counter " " $5; broker = counter " " substr($5, 1, 1) }
   $2 == "before" { start[source] = $6; since[broker] = $7 }
   $2 == "after" { rate[counter] += ($6 - start[source]) * 1000 / ($7 - since[broker]) }
-  function records(build) { return rate["load " build " records"] / replicas }
+  function units(build) { return rate["load " build " units"] / per_unit }
   function value(counter, build) {
-    if (counter == "records") return records(build)
-    return records(build) == 0 ? 0 : (rate["load " build " " counter] - rate["idle " build " " counter]) / records(build)
+    if (counter == "units") return units(build)
+    return units(build) == 0 ? 0 : (rate["load " build " " counter] - rate["idle " build " " counter]) / units(build)
   }
   function row(title, counter, digits) {
-    printf "%-28s%12." digits "f", title, value(counter, 0)
+    printf "%-36s%12." digits "f", title, value(counter, 0)
     if (builds > 1) printf "%12." digits "f%8.2f", value(counter, 1), value(counter, 1) == 0 ? 0 : value(counter, 0) / value(counter, 1)
     print ""
   }
   END {
-    printf "%-28s%12s%s\n", "", "This build", (builds > 1 ? "    Baseline   Ratio" : "")
-    row("Records per second", "records", 0)
-    row("Raft entries per record", "entries", 2)
-    row("Wake-ups per record", "wakeups", 1)
-    row("Write calls per record", "writes", 1)
-    row("Syncs per record", "syncs", 2)
-    row("Allocated bytes per record", "allocated", 0)
-    row("CPU microseconds per record", "cpu", 0)
+    printf "%-36s%12s%s\n", "", "This build", (builds > 1 ? "    Baseline   Ratio" : "")
+    row(unit == "MB" ? "MB per second" : toupper(substr(unit, 1, 1)) substr(unit, 2) "s per second", "units", 0)
+    row("Raft entries per " unit, "entries", 2)
+    row("Wake-ups per " unit, "wakeups", 1)
+    row("Write calls per " unit, "writes", 1)
+    row("Syncs per " unit, "syncs", 2)
+    row("Bytes written per " unit, "written", 0)
+    row("Allocated bytes per " unit, "allocated", 0)
+    row("CPU microseconds per " unit, "cpu", 0)
   }' "$work/samples"
