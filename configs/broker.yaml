@@ -188,6 +188,9 @@ fetch:
   connection_bytes_max: 32MB
   # Maximum bytes of responses waiting to be sent, for the whole broker. Above it, fetches fail with THROTTLED.
   process_bytes_max: 128MB
+  # Maximum memory of all fetch sessions of Kafka consumers, at about 0.6KB per partition. Above it, or with 0, consumers send
+  # full fetch requests.
+  session_bytes_max: 32MB
   # Allows followers to serve reads at the committed level, and the Kafka consumers of their rack. If false, only leaders do.
   follower_reads: true
   # How long a replica on this broker must have been in sync before leaders redirect Kafka consumers to it.

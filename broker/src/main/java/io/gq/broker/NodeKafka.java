@@ -74,6 +74,7 @@ final class NodeKafka {
                 config.fetch().waitMax(),
                 Math.min(config.fetch().responseBytesMax().toIntExact(), FetchService.ANSWER_BYTES_MAX),
                 config.fetch().partitionBytesMax().toIntExact(),
+                config.fetch().sessionBytesMax().bytes(),
                 config.topics().partitions(),
                 config.topics().replicas(),
                 config.topics().retention());

@@ -60,6 +60,7 @@ import io.gq.broker.service.PartitionFetchService;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.PartitionStorageService;
 import io.gq.broker.service.ProducerIds;
+import io.gq.broker.service.ReadBuffers;
 import io.gq.broker.service.Router;
 import io.gq.broker.tiering.NodeTiering;
 import io.gq.broker.tiering.StoreAdopter;
@@ -93,6 +94,7 @@ import io.gq.proto.v1.ChangeTiering;
 import io.grpc.BindableService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -123,6 +125,7 @@ final class NodeServices {
     private final OfferedServices dryRun;
     private final ActivityService activity;
     private final QueuePeer queuePeer;
+    private final ReadBuffers readBuffers;
     private final NodeTransactions transactions;
     private final List<BindableService> otherEndpoints = new ArrayList<>();
 
@@ -146,6 +149,7 @@ final class NodeServices {
         this.maintenance = new NodeMaintenance(runtime, state, storage, clients);
         this.proposals = proposals;
         this.roster = roster;
+        readBuffers = readBuffers(runtime);
         router = new Router(runtime.node(), state.images(), state.hosted(), state.leaders(), state::heardLately);
         room = new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers());
         versions = new BrokerVersions(runtime.node(), Broker.VERSION, state.peers(), state::heardLately);
@@ -444,10 +448,23 @@ final class NodeServices {
                 state.catchUp(),
                 state.followerReads(),
                 state.redirects(),
+                readBuffers,
                 runtime.scheduler(),
                 runtime.threads().rounds(),
                 runtime.threads().reads(),
                 config.cluster().requestTimeout());
+    }
+
+    private static ReadBuffers readBuffers(BrokerRuntime runtime) {
+        ByteBudget lent = new ByteBudget(
+                () -> runtime.live().current().fetch().processBytesMax().bytes());
+        runtime.metrics()
+                .gauge(
+                        "gq_fetch_buffer_bytes",
+                        "Pooled direct memory that holds fetched batches until they are sent",
+                        Map.of(),
+                        lent::used);
+        return runtime.network().readBuffers(lent);
     }
 
     private StorageService storageService(FeatureContext node) {

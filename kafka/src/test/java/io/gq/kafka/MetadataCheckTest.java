@@ -3,6 +3,7 @@ package io.gq.kafka;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.service.BufferLoan;
 import io.gq.core.service.MetadataStatus;
 import io.gq.core.service.Principal;
 import io.gq.kafka.api.CloseConnectionException;
@@ -114,7 +115,14 @@ final class MetadataCheckTest {
     private CompletableFuture<? extends ApiMessage> call(
             ApiKeys key, ApiMessage request, Supplier<ApiMessage> response) {
         RequestContext context = new RequestContext(
-                Principal.ANONYMOUS, "", key.latestVersion(), "", "", new CompletableFuture<>(), null);
+                Principal.ANONYMOUS,
+                "",
+                key.latestVersion(),
+                "",
+                "",
+                new CompletableFuture<>(),
+                null,
+                new BufferLoan());
         return new MetadataCheck(() -> confirmation, Runnable::run)
                 .guard(key, (ignored, same) -> completedFuture(response.get()))
                 .handle(context, request);

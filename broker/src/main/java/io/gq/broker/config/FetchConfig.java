@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param partitionsMax in one request
  * @param connectionBytesMax answers of one connection that are not written out yet; above it a fetch is THROTTLED
  * @param processBytesMax the same over all connections
+ * @param sessionBytesMax the memory of all Kafka fetch sessions
  * @param followerReads whether a follower may answer; otherwise every read at level committed goes to the leader
  * @param followerWarmup how long a replica must have been in sync before leaders redirect Kafka consumers to it
  */
@@ -23,6 +24,7 @@ public record FetchConfig(
         int partitionsMax,
         ByteSize connectionBytesMax,
         ByteSize processBytesMax,
+        ByteSize sessionBytesMax,
         boolean followerReads,
         Duration followerWarmup) {
 
@@ -34,6 +36,7 @@ public record FetchConfig(
                 .range("partitions_max", partitionsMax, 1, 100_000)
                 .range("connection_bytes_max", connectionBytesMax, "64KB", "1TB")
                 .range("process_bytes_max", processBytesMax, "64KB", "1TB")
+                .range("session_bytes_max", sessionBytesMax, "0", "1TB")
                 .range("follower_warmup", followerWarmup, "0s", "1h")
                 .done();
     }

@@ -12,11 +12,11 @@ import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,21 +77,9 @@ public final class AliasingMarshaller<T extends MessageLite> implements MethodDe
         MethodDescriptor<Q, R> aliased = original.toBuilder()
                 .setRequestMarshaller(new AliasingMarshaller<>(original.getRequestMarshaller(), parser))
                 .build();
-        ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(
-                        ordinary.getServiceDescriptor().getName())
-                .setSchemaDescriptor(ordinary.getServiceDescriptor().getSchemaDescriptor());
-        for (MethodDescriptor<?, ?> method : ordinary.getServiceDescriptor().getMethods()) {
-            descriptor.addMethod(method == original ? aliased : method);
-        }
-        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor.build());
-        for (ServerMethodDefinition<?, ?> method : ordinary.getMethods()) {
-            if (method.getMethodDescriptor() == original) {
-                service.addMethod(aliased, ((ServerMethodDefinition<Q, R>) method).getServerCallHandler());
-            } else {
-                service.addMethod(method);
-            }
-        }
-        return service.build();
+        var method =
+                (ServerMethodDefinition<Q, R>) Objects.requireNonNull(ordinary.getMethod(original.getFullMethodName()));
+        return ServiceMethods.replace(ordinary, ServerMethodDefinition.create(aliased, method.getServerCallHandler()));
     }
 
     /** The bytes of a field of a message parsed here, writable and not copied. */

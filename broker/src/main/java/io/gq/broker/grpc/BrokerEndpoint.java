@@ -17,7 +17,6 @@ import io.gq.proto.v1.AllocateProducerIdRequest;
 import io.gq.proto.v1.AllocateProducerIdResponse;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.FetchRequest;
-import io.gq.proto.v1.FetchResponse;
 import io.gq.proto.v1.HelloRequest;
 import io.gq.proto.v1.HelloResponse;
 import io.gq.proto.v1.LeaderNews;
@@ -29,8 +28,11 @@ import io.gq.proto.v1.ProduceRequest;
 import io.gq.proto.v1.ProduceResponse;
 import io.gq.proto.v1.WatchLeadersRequest;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Set;
@@ -108,8 +110,26 @@ public final class BrokerEndpoint implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return AliasingMarshaller.install(
-                new Calls().bindService(), BrokerGrpc.getProduceMethod(), ProduceRequest.parser());
+        MethodDescriptor<FetchRequest, FetchReply> fetch = BrokerGrpc.getFetchMethod().toBuilder(
+                        BrokerGrpc.getFetchMethod().getRequestMarshaller(), FetchReply.MARSHALLER)
+                .build();
+        ServerServiceDefinition service = ServiceMethods.replace(
+                new Calls().bindService(),
+                ServerMethodDefinition.create(fetch, ServerCalls.asyncUnaryCall(this::fetch)));
+        return AliasingMarshaller.install(service, BrokerGrpc.getProduceMethod(), ProduceRequest.parser());
+    }
+
+    private void fetch(FetchRequest request, StreamObserver<FetchReply> out) {
+        call(out, () -> {
+            CompletableFuture<?> poll =
+                    fetchCalls.fetch(Connection.current(), request, (ServerCallStreamObserver<FetchReply>) out);
+            Runnable callOff = () -> poll.cancel(true);
+            polls.add(callOff);
+            Completions.whenDone(poll, (done, failure) -> polls.remove(callOff));
+            if (draining) {
+                callOff.run();
+            }
+        });
     }
 
     private void checkRunning() {
@@ -219,20 +239,6 @@ public final class BrokerEndpoint implements BindableService {
                 stream.drain();
             }
             return stream;
-        }
-
-        @Override
-        public void fetch(FetchRequest request, StreamObserver<FetchResponse> out) {
-            call(out, () -> {
-                CompletableFuture<?> poll =
-                        fetchCalls.fetch(Connection.current(), request, (ServerCallStreamObserver<FetchResponse>) out);
-                Runnable callOff = () -> poll.cancel(true);
-                polls.add(callOff);
-                Completions.whenDone(poll, (done, failure) -> polls.remove(callOff));
-                if (draining) {
-                    callOff.run();
-                }
-            });
         }
 
         @Override

@@ -1,11 +1,11 @@
 package io.gq.broker.grpc;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.gq.broker.config.FetchConfig;
 import io.gq.broker.wire.Completions;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.BufferLoan;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.FetchService;
@@ -18,13 +18,13 @@ import io.gq.core.service.Services;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.FetchPartition;
 import io.gq.proto.v1.FetchRequest;
-import io.gq.proto.v1.FetchResponse;
 import io.gq.proto.v1.FetchedPartition;
 import io.gq.proto.v1.ListOffsetsPartition;
 import io.gq.proto.v1.ListOffsetsRequest;
 import io.gq.proto.v1.ListOffsetsResponse;
 import io.gq.proto.v1.ListedOffset;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Reads: one long poll a call. Bytes go from the service's buffers into the answer without a copy. Safe for use by many threads. */
+/** Serves reads, with one long poll per call. Thread-safe. */
 final class FetchCalls {
 
     private final FetchService service;
@@ -57,9 +57,9 @@ final class FetchCalls {
      *
      * @return what is waited for: cancelled when the caller goes away, and to be cancelled when the broker stops
      */
-    CompletableFuture<?> fetch(
-            Connection connection, FetchRequest request, ServerCallStreamObserver<FetchResponse> out) {
-        FetchQuery query = query(request);
+    CompletableFuture<?> fetch(Connection connection, FetchRequest request, ServerCallStreamObserver<FetchReply> out) {
+        BufferLoan loan = new BufferLoan();
+        FetchQuery query = query(request, loan);
         if (!connection.fetchBytes().hasRoom() || !process.hasRoom()) {
             reply(out, throttled(request));
             return CompletableFuture.completedFuture(null);
@@ -73,10 +73,13 @@ final class FetchCalls {
             polled.cancel(true);
         });
         Completions.respondWhenDone(out, polled, (fetched, failure) -> {
-            if (failure != null) {
-                fail(out, failure);
-            } else {
-                send(connection, charge, request, fetched, start, out);
+            // gRPC copies a message into its own buffers before onNext returns.
+            try (loan) {
+                if (failure != null) {
+                    fail(out, failure);
+                } else {
+                    send(connection, charge, request, fetched, start, out);
+                }
             }
         });
         return polled;
@@ -122,7 +125,7 @@ final class FetchCalls {
                 });
     }
 
-    private FetchQuery query(FetchRequest request) {
+    private FetchQuery query(FetchRequest request, BufferLoan loan) {
         FetchConfig config = limits.get();
         List<PartitionQuery> partitions = new ArrayList<>();
         for (FetchPartition p : checkCount(request.getPartitionsList())) {
@@ -147,7 +150,10 @@ final class FetchCalls {
                         request.getMaxBytes(),
                         Math.min(config.responseBytesMax().bytes(), FetchService.ANSWER_BYTES_MAX)),
                 level(request.getReadLevel()),
-                Requests.isolation(request.getIsolation()));
+                Requests.isolation(request.getIsolation()),
+                null,
+                loan,
+                null);
     }
 
     private void send(
@@ -156,25 +162,26 @@ final class FetchCalls {
             FetchRequest request,
             List<Fetched> fetched,
             long start,
-            ServerCallStreamObserver<FetchResponse> out) {
+            ServerCallStreamObserver<FetchReply> out) {
         long bytes = fetched.stream().mapToLong(f -> f.batches().remaining()).sum();
         if (!charge.tryCharge(bytes)) {
             reply(out, throttled(request));
             return;
         }
-        FetchResponse.Builder response = FetchResponse.newBuilder();
+        FetchReply response = new FetchReply();
         for (int i = 0; i < fetched.size(); i++) {
-            response.addPartitions(partition(connection, request.getPartitions(i), fetched.get(i)));
+            response.add(
+                    partition(connection, request.getPartitions(i), fetched.get(i)),
+                    fetched.get(i).batches());
         }
         metrics.fetchDone(bytes, nanoTime.getAsLong() - start);
-        reply(out, response.build());
+        reply(out, response);
     }
 
     private FetchedPartition partition(Connection connection, FetchPartition asked, Fetched f) {
         FetchedPartition.Builder b = FetchedPartition.newBuilder()
                 .setTopicId(asked.getTopic().getId())
                 .setPartition(asked.getPartition())
-                .setBatches(UnsafeByteOperations.unsafeWrap(f.batches()))
                 .setHighWatermark(f.highWatermark())
                 .setLogStartOffset(f.logStartOffset())
                 .setNextOffset(f.nextOffset());
@@ -195,22 +202,25 @@ final class FetchCalls {
                         : Optional.empty());
     }
 
-    private FetchResponse throttled(FetchRequest request) {
+    private FetchReply throttled(FetchRequest request) {
         BrokerException e = new BrokerException(
                 ErrorCode.THROTTLED,
                 "pending fetch responses exceed fetch.connection_bytes_max or fetch.process_bytes_max");
-        FetchResponse.Builder response = FetchResponse.newBuilder();
+        FetchReply response = new FetchReply();
         for (FetchPartition p : request.getPartitionsList()) {
             metrics.refused(e.code());
-            response.addPartitions(FetchedPartition.newBuilder()
-                    .setTopicId(p.getTopic().getId())
-                    .setPartition(p.getPartition())
-                    .setHighWatermark(-1)
-                    .setLogStartOffset(-1)
-                    .setNextOffset(p.getOffset())
-                    .setError(ErrorMapping.toProto(e)));
+            response.add(
+                    FetchedPartition.newBuilder()
+                            .setTopicId(p.getTopic().getId())
+                            .setPartition(p.getPartition())
+                            .setHighWatermark(-1)
+                            .setLogStartOffset(-1)
+                            .setNextOffset(p.getOffset())
+                            .setError(ErrorMapping.toProto(e))
+                            .build(),
+                    ByteBuffer.allocate(0));
         }
-        return response.build();
+        return response;
     }
 
     private ReadLevel level(io.gq.proto.v1.ReadLevel asked) {

@@ -1,12 +1,10 @@
 package io.gq.broker.grpc;
 
-import com.google.protobuf.MessageLite;
 import io.gq.core.quota.Delay;
 import io.gq.core.quota.QuotaKey;
 import io.gq.core.quota.RateLimiter;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.FetchRequest;
-import io.gq.proto.v1.FetchResponse;
 import io.gq.proto.v1.LeaseRequest;
 import io.gq.proto.v1.LeaseResponse;
 import io.gq.proto.v1.LoadRecordsRequest;
@@ -86,8 +84,10 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     @Override
     @SuppressWarnings("unchecked") // the copy has the type of the original
     public void sendMessage(A response) {
-        if (response instanceof FetchResponse || response instanceof LeaseResponse) {
-            limiters.apply(QuotaKey.CONSUMER_BYTE_RATE).charge(((MessageLite) response).getSerializedSize());
+        if (response instanceof FetchReply fetched) {
+            consumed().charge(fetched.available());
+        } else if (response instanceof LeaseResponse leased) {
+            consumed().charge(leased.getSerializedSize());
         }
         int delayMs = delay.remainingMs();
         super.sendMessage(

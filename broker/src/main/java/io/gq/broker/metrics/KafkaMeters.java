@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /** The Kafka listener's meters. Produced and fetched bytes, latencies and rejections are added to those of gRPC. */
@@ -15,6 +16,8 @@ public final class KafkaMeters implements KafkaMetrics {
     private final FrontDoorMetrics shared;
     private final AtomicInteger connections = new AtomicInteger();
     private final LongConsumer invalidRequests;
+    private final AtomicLong sessionBytes = new AtomicLong();
+    private final LongConsumer declinedSessions;
     private final String rack;
     private final LongConsumer sameRackBytes;
     private final LongConsumer otherRackBytes;
@@ -33,6 +36,15 @@ public final class KafkaMeters implements KafkaMetrics {
         invalidRequests = metrics.counter(
                 "gq_kafka_invalid_requests",
                 "Kafka connections closed because of a malformed, oversized or unsupported request",
+                Map.of());
+        metrics.gauge(
+                "gq_kafka_fetch_session_bytes",
+                "Estimated memory of the fetch sessions of Kafka consumers",
+                Map.of(),
+                sessionBytes::get);
+        declinedSessions = metrics.counter(
+                "gq_kafka_fetch_sessions_declined",
+                "Fetch requests whose session was declined or closed because of fetch.session_bytes_max",
                 Map.of());
         List.of("Produce", "Fetch").forEach(api -> requests.put(api, requestTimer(api)));
     }
@@ -99,6 +111,16 @@ public final class KafkaMeters implements KafkaMetrics {
         } else {
             (rack.equals(clientRack) ? sameRackBytes : otherRackBytes).accept(bytes);
         }
+    }
+
+    @Override
+    public void fetchSessionsGrew(long bytes) {
+        sessionBytes.addAndGet(bytes);
+    }
+
+    @Override
+    public void fetchSessionDeclined() {
+        declinedSessions.accept(1);
     }
 
     @Override

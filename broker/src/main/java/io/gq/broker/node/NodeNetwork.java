@@ -3,7 +3,9 @@ package io.gq.broker.node;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.TieringConfig;
 import io.gq.broker.peer.Connector;
+import io.gq.broker.service.ReadBuffers;
 import io.gq.core.objects.ObjectStore;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.FrontDoor;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.KafkaListener;
@@ -31,6 +33,9 @@ public interface NodeNetwork {
 
     /** A builder that has the listener's address, TLS and connection limits, but no services. */
     ServerBuilder<?> grpcServer(Listener listener);
+
+    /** Returns memory that the listeners can send without a copy, and charges it to the budget. */
+    ReadBuffers readBuffers(ByteBudget budget);
 
     /** @param registered whether the broker has registered with the controller */
     FrontDoor kafkaDoor(KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered);

@@ -7,8 +7,10 @@ import io.gq.broker.grpc.NettyServers;
 import io.gq.broker.grpc.TlsContexts;
 import io.gq.broker.peer.Connector;
 import io.gq.broker.peer.NettyConnector;
+import io.gq.broker.service.ReadBuffers;
 import io.gq.broker.tls.Certificates;
 import io.gq.core.objects.ObjectStore;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.FrontDoor;
 import io.gq.kafka.KafkaFrontDoor;
 import io.gq.kafka.api.KafkaEnvironment;
@@ -20,6 +22,7 @@ import io.gq.raft.RaftHost;
 import io.gq.raft.RaftNode;
 import io.gq.raft.transport.SystemIoThreads;
 import io.grpc.ServerBuilder;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.List;
@@ -53,6 +56,11 @@ record TcpNetwork(BrokerConfig config, Certificates certificates, RuntimeThreads
     @Override
     public ServerBuilder<?> grpcServer(Listener listener) {
         return new NettyServers(config.server(), certificates, threads.raftIo()).builder(listener);
+    }
+
+    @Override
+    public ReadBuffers readBuffers(ByteBudget budget) {
+        return new PooledReadBuffers(ByteBufAllocator.DEFAULT, budget);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.gq.core.security.Operation;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReadLevel;
+import io.gq.core.time.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -28,12 +29,28 @@ record AuthorizedFetch(Permissions permissions, FetchService service) implements
                                         query.bytesMax(),
                                         query.level(),
                                         query.isolation(),
-                                        query.locality())));
+                                        query.locality(),
+                                        query.loan(),
+                                        null)));
         return permissions.whilePermitted(
                 poll,
                 () -> query.partitions().stream()
                         .allMatch(q -> permissions.allows(principal, Operation.READ, q.topic())),
                 () -> fetch(principal, query));
+    }
+
+    @Override
+    public Scheduler.Cancellable watch(Principal principal, IdlePartition partition, Runnable changed) {
+        Scheduler.Cancellable permission = permissions.authorizer().onChange(changed);
+        if (!permissions.allows(principal, Operation.READ, partition.topic())) {
+            changed.run();
+            return permission;
+        }
+        Scheduler.Cancellable records = service.watch(principal, partition, changed);
+        return () -> {
+            permission.cancel();
+            records.cancel();
+        };
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.gq.core.NodeId;
 import io.gq.core.record.BatchLimit;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.core.service.BufferLoan;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.FetchService.FetchQuery;
 import io.gq.core.service.FetchService.Fetched;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 
 /**
  * One fetch: reads what is there; where that is less than the reader wants, waits for a commit on any of its partitions or for the
@@ -46,12 +48,14 @@ final class LongPoll {
     private final List<CompletableFuture<HostedPartition>> replicas;
     private final FollowerReads followers;
     private final ReadRedirects redirects;
+    private final ReadBuffers buffers;
     private final Scheduler scheduler;
     private final Executor rounds;
     private final Executor reads;
     private final CompletableFuture<List<Fetched>> done = new CompletableFuture<>();
     private final Runnable waiter = this::look;
     private final AtomicBoolean roundDue = new AtomicBoolean();
+    private final AtomicBoolean completing = new AtomicBoolean();
     private volatile boolean expired;
     private volatile boolean loadsExpired;
     private final AtomicBoolean extended = new AtomicBoolean();
@@ -66,6 +70,7 @@ final class LongPoll {
             List<CompletableFuture<HostedPartition>> replicas,
             FollowerReads followers,
             ReadRedirects redirects,
+            ReadBuffers buffers,
             Scheduler scheduler,
             Executor rounds,
             Executor reads) {
@@ -73,6 +78,7 @@ final class LongPoll {
         this.replicas = replicas;
         this.followers = followers;
         this.redirects = redirects;
+        this.buffers = buffers;
         this.scheduler = scheduler;
         this.rounds = rounds;
         this.reads = reads;
@@ -99,6 +105,9 @@ final class LongPoll {
             timer.cancel();
             forEachReplica(replica -> replica.waiters().remove(waiter));
         });
+        if (query.interrupt() != null) {
+            var unusedInterrupt = query.interrupt().thenRun(waiter);
+        }
         // A commit between the read and the registration has woken nobody.
         answered();
     }
@@ -138,36 +147,65 @@ final class LongPoll {
         if (done.isDone()) {
             return true;
         }
+        // Reads can overlap each other and a cancellation, so each has its own loan until its result is chosen.
+        BufferLoan read = new BufferLoan();
+        BufferLoan result = query.loan();
+        List<NotLocalException> loads = new ArrayList<>(0);
+        boolean chosen = false;
+        try {
+            List<Fetched> fetched =
+                    readAll(result == null ? ByteBuffer::allocate : bytes -> buffers.take(bytes, read), loads);
+            if (ends(fetched, !loads.isEmpty())) {
+                chosen = completing.compareAndSet(false, true);
+                if (chosen) {
+                    if (result != null) {
+                        result.add(read::close);
+                    }
+                    done.complete(fetched);
+                }
+                return true;
+            }
+        } finally {
+            if (!chosen) {
+                read.close();
+            }
+        }
+        awaitLoads(loads);
+        return false;
+    }
+
+    private List<Fetched> readAll(IntFunction<ByteBuffer> memory, List<NotLocalException> loads) {
         List<Fetched> fetched = new ArrayList<>(replicas.size());
         int bytes = 0;
-        boolean urgent = false;
-        boolean backlog = false;
-        List<NotLocalException> loads = new ArrayList<>(0);
         for (int i = 0; i < replicas.size(); i++) {
             Fetched one = read(
                     query.partitions().get(i),
                     replicas.get(i),
                     Math.max(0, query.bytesMax() - bytes),
                     bytes == 0,
+                    memory,
                     loads);
             bytes += one.batches().remaining();
-            urgent |= one.error() != null || one.preferredReplica() != null;
-            // New records cannot enlarge a read that stopped at a limit.
-            backlog |=
-                    one.batches().hasRemaining() && one.nextOffset() < end(one.highWatermark(), one.lastStableOffset());
             fetched.add(one);
         }
-        boolean waitsForLoads = bytes == 0 && !loads.isEmpty();
-        if (urgent || backlog || (expired && !waitsForLoads) || bytes >= Math.max(1, query.bytesMin())) {
-            done.complete(fetched);
+        return fetched;
+    }
+
+    private boolean ends(List<Fetched> fetched, boolean loading) {
+        if (query.isSatisfiedBy(fetched)
+                || (query.interrupt() != null && query.interrupt().isDone())) {
             return true;
         }
+        return expired
+                && (!loading || fetched.stream().anyMatch(one -> one.batches().hasRemaining()));
+    }
+
+    private void awaitLoads(List<NotLocalException> loads) {
         loads.forEach(load -> load.whenLoaded(waiter));
         if (expired && extended.compareAndSet(false, true)) {
             Scheduler.Cancellable timer = scheduler.after(LOAD_WAIT, this::expireLoads);
             var unused = done.whenComplete((result, failure) -> timer.cancel());
         }
-        return false;
     }
 
     private void expireLoads() {
@@ -181,9 +219,10 @@ final class LongPoll {
             CompletableFuture<HostedPartition> replica,
             int bytesLeft,
             boolean first,
+            IntFunction<ByteBuffer> memory,
             List<NotLocalException> loads) {
         try {
-            return read(wanted, replica.join(), bytesLeft, first);
+            return read(wanted, replica.join(), bytesLeft, first, memory);
         } catch (RemoteReadException e) {
             PartitionView log = replica.join().view();
             if (loadsExpired || !(e instanceof NotLocalException load)) {
@@ -199,7 +238,12 @@ final class LongPoll {
         }
     }
 
-    private Fetched read(PartitionQuery wanted, HostedPartition replica, int bytesLeft, boolean first) {
+    private Fetched read(
+            PartitionQuery wanted,
+            HostedPartition replica,
+            int bytesLeft,
+            boolean first,
+            IntFunction<ByteBuffer> memory) {
         replica.checkServing();
         Locality locality = query.locality();
         if (followers.serves(locality)) {
@@ -224,8 +268,8 @@ final class LongPoll {
         }
         int bytesMax = Math.min(wanted.bytesMax(), bytesLeft);
         Slice read = query.isolation() == Isolation.READ_COMMITTED
-                ? replica.view().readCommitted(wanted.offset(), bytesMax)
-                : replica.view().read(wanted.offset(), bytesMax);
+                ? replica.view().readCommitted(wanted.offset(), bytesMax, memory)
+                : replica.view().read(wanted.offset(), bytesMax, memory);
         if (!first && query.bytesMax() - bytesLeft + (long) read.batches().remaining() > RESPONSE_BYTES_MAX) {
             return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null);
         }

@@ -39,6 +39,7 @@ public final class PartitionFetchService implements FetchService {
     private final CatchUp catchUp;
     private final FollowerReads followers;
     private final ReadRedirects redirects;
+    private final ReadBuffers buffers;
     private final Scheduler scheduler;
     private final Executor rounds;
     private final Executor reads;
@@ -54,6 +55,7 @@ public final class PartitionFetchService implements FetchService {
             CatchUp catchUp,
             FollowerReads followers,
             ReadRedirects redirects,
+            ReadBuffers buffers,
             Scheduler scheduler,
             Executor rounds,
             Executor reads,
@@ -62,6 +64,7 @@ public final class PartitionFetchService implements FetchService {
         this.catchUp = catchUp;
         this.followers = followers;
         this.redirects = redirects;
+        this.buffers = buffers;
         this.scheduler = scheduler;
         this.rounds = rounds;
         this.reads = reads;
@@ -75,8 +78,35 @@ public final class PartitionFetchService implements FetchService {
         return CompletableFuture.allOf(replicas.toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> null)
                 .thenCompose(ignored ->
-                        new LongPoll(query, replicas, followers, redirects, scheduler, rounds, reads).start())
+                        new LongPoll(query, replicas, followers, redirects, buffers, scheduler, rounds, reads).start())
                 .thenCompose(fetched -> confirmed(replicas, counted(replicas, fetched)));
+    }
+
+    @Override
+    public Scheduler.Cancellable watch(Principal principal, IdlePartition partition, Runnable changed) {
+        HostedPartition replica;
+        try {
+            replica = router.replica(partition.topic(), partition.partition());
+        } catch (BrokerException e) {
+            changed.run();
+            return () -> {};
+        }
+        replica.waiters().add(changed);
+        if (!isUnchanged(replica, partition)) {
+            changed.run();
+        }
+        return () -> replica.waiters().remove(changed);
+    }
+
+    private boolean isUnchanged(HostedPartition replica, IdlePartition seen) {
+        try {
+            replica.checkServing();
+            return (followers.serves(seen.locality()) || replica.leadsReady())
+                    && replica.view().highWatermark() == seen.highWatermark()
+                    && replica.view().lastStableOffset() == seen.lastStableOffset();
+        } catch (RuntimeException e) {
+            return false; // the next read reports it
+        }
     }
 
     private static List<Fetched> counted(List<CompletableFuture<HostedPartition>> replicas, List<Fetched> fetched) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
+import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.service.FetchService;
@@ -16,6 +17,7 @@ import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicService.NewTopic;
 import io.gq.core.service.TopicSpec;
+import io.gq.core.time.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +71,39 @@ class AuthorizingServicesTest {
         assertRefused(() -> topics.delete(ALICE, "secret", Duration.ZERO));
         assertThat(topics.delete(ALICE, "logs", Duration.ZERO)).isCompleted();
         assertThat(all.list(ALICE)).extracting(TopicDescription::name).containsExactly("secret");
+    }
+
+    @Test
+    void shouldReportChangedPermissionsToTheWatchOfAnIdlePartition() {
+        List<Runnable> listeners = new ArrayList<>();
+        Authorizer changing = new Authorizer() {
+            @Override
+            public boolean allows(Principal principal, Operation operation, Resource resource) {
+                return PERMISSIONS.authorizer().allows(principal, operation, resource);
+            }
+
+            @Override
+            public Scheduler.Cancellable onChange(Runnable listener) {
+                listeners.add(listener);
+                return () -> listeners.remove(listener);
+            }
+        };
+        List<String> reached = new ArrayList<>();
+        FetchService fetch =
+                new AuthorizedFetch(new Permissions(changing, PERMISSIONS.names()), new Recording(reached));
+        AtomicInteger changes = new AtomicInteger();
+
+        Scheduler.Cancellable watch = fetch.watch(
+                ALICE, new FetchService.IdlePartition(topic("logs"), 0, 0, 0, null), changes::incrementAndGet);
+        listeners.forEach(Runnable::run);
+        watch.cancel();
+        assertThat(changes).hasValue(1);
+
+        fetch.watch(ALICE, new FetchService.IdlePartition(topic("secret"), 0, 0, 0, null), changes::incrementAndGet)
+                .cancel();
+        assertThat(changes).hasValue(2);
+        assertThat(reached).containsExactly("logs");
+        assertThat(listeners).isEmpty();
     }
 
     @Test
@@ -134,6 +170,12 @@ class AuthorizingServicesTest {
             return CompletableFuture.completedFuture(query.partitions().stream()
                     .map(p -> new Fetched(ByteBuffer.allocate(0), 0, 0, 1000 + p.offset(), null))
                     .toList());
+        }
+
+        @Override
+        public Scheduler.Cancellable watch(Principal principal, IdlePartition partition, Runnable changed) {
+            reached.add(partition.topic().name());
+            return () -> {};
         }
 
         @Override

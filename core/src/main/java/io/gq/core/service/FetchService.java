@@ -2,6 +2,7 @@ package io.gq.core.service;
 
 import io.gq.core.BrokerException;
 import io.gq.core.NodeId;
+import io.gq.core.time.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -17,11 +18,33 @@ public interface FetchService {
     /** Long poll over several partitions. Never completes exceptionally: each partition carries its own error. */
     CompletableFuture<List<Fetched>> fetch(Principal principal, FetchQuery query);
 
+    /**
+     * Lets a reader omit an idle partition from its fetches. Until the watch is cancelled, it calls {@code changed} when the partition's end,
+     * its leadership or the caller's permissions may have changed, which includes a change since the reader's last fetch.
+     *
+     * @param changed runs on any thread, also during this call, and must neither block nor take a lock
+     */
+    default Scheduler.Cancellable watch(Principal principal, IdlePartition partition, Runnable changed) {
+        changed.run();
+        return () -> {};
+    }
+
+    /** A partition that a fetch at {@link ReadLevel#LEADER} has read to its end, with the offsets that it reported. */
+    record IdlePartition(
+            TopicSpec topic,
+            int partition,
+            long highWatermark,
+            long lastStableOffset,
+            @Nullable Locality locality) {}
+
     CompletableFuture<List<Listed>> listOffsets(Principal principal, List<OffsetQuery> queries, ReadLevel level);
 
     /**
      * @param bytesMax over all partitions; one batch is returned where there is one, however large
      * @param locality of a consumer at {@link ReadLevel#LEADER} that accepts redirects; otherwise null
+     * @param loan lets the service return batches in pooled memory. The caller closes it after the fetch has completed, failed or been
+     *     cancelled. If null, the batches are on the heap
+     * @param interrupt ends the wait when it completes, but not a read in progress. The result may then not be {@linkplain #isSatisfiedBy enough}
      */
     record FetchQuery(
             List<PartitionQuery> partitions,
@@ -30,9 +53,23 @@ public interface FetchService {
             int bytesMax,
             ReadLevel level,
             Isolation isolation,
-            @Nullable Locality locality) {
+            @Nullable Locality locality,
+            @Nullable BufferLoan loan,
+            @Nullable CompletableFuture<?> interrupt) {
         public FetchQuery {
             partitions = List.copyOf(partitions);
+        }
+
+        /** Reads to the heap, and is not interrupted. */
+        public FetchQuery(
+                List<PartitionQuery> partitions,
+                Duration waitMax,
+                int bytesMin,
+                int bytesMax,
+                ReadLevel level,
+                Isolation isolation,
+                @Nullable Locality locality) {
+            this(partitions, waitMax, bytesMin, bytesMax, level, isolation, locality, null, null);
         }
 
         /** For a consumer that chooses its replica itself. */
@@ -50,6 +87,19 @@ public interface FetchService {
         public FetchQuery(
                 List<PartitionQuery> partitions, Duration waitMax, int bytesMin, int bytesMax, ReadLevel level) {
             this(partitions, waitMax, bytesMin, bytesMax, level, Isolation.READ_COMMITTED);
+        }
+
+        /** Returns whether this result ends the wait. New records cannot enlarge a read that has stopped at a limit, so that does too. */
+        public boolean isSatisfiedBy(List<Fetched> results) {
+            long bytes = 0;
+            for (Fetched one : results) {
+                boolean backlog = one.batches().hasRemaining() && one.nextOffset() < one.endOffset(isolation);
+                if (backlog || one.error() != null || one.preferredReplica() != null) {
+                    return true;
+                }
+                bytes += one.batches().remaining();
+            }
+            return bytes >= Math.max(1, bytesMin);
         }
     }
 
@@ -113,6 +163,11 @@ public interface FetchService {
                 long nextOffset,
                 @Nullable BrokerException error) {
             this(batches, highWatermark, highWatermark, logStartOffset, nextOffset, error);
+        }
+
+        /** Returns the offset at which the partition ends for a reader. */
+        public long endOffset(Isolation isolation) {
+            return isolation == Isolation.READ_COMMITTED ? lastStableOffset : highWatermark;
         }
     }
 

@@ -6,7 +6,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
-/** The record batches of a fetch response, as ranges of the buffers that they were read into. They are joined only in the socket's buffers. */
+/** The record batches of a fetch response, as ranges of the buffers that they were read into. */
 public record BatchRanges(List<ByteBuffer> ranges) implements BaseRecords {
     @Override
     public int sizeInBytes() {

@@ -4,6 +4,7 @@ import io.gq.core.activity.ClientConnection;
 import io.gq.core.service.ByteBudget;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionState {
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
     private final ClientConnection client;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile @Nullable ByteBudget congested;
     private volatile int fetchBytesMax = Integer.MAX_VALUE;
     private volatile boolean namedRack;
@@ -28,6 +30,16 @@ public final class ConnectionState {
     /** Returns the connection's instance of a type, creating it on first use. */
     public <T> T attachment(Class<T> type, Supplier<T> create) {
         return type.cast(attachments.computeIfAbsent(type, unused -> create.get()));
+    }
+
+    /** Runs the action when the connection has closed, or immediately if it has. A request may still be in progress then. */
+    public void whenClosed(Runnable action) {
+        var unused = closed.thenRun(action);
+    }
+
+    public void closed() {
+        client.close();
+        closed.complete(null);
     }
 
     /** Returns how many bytes the client's quota allows the current fetch. If it is 0, the response must have no records. */

@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param fetchWaitMax caps a long poll
  * @param fetchBytesMax caps the records of one response
  * @param fetchPartitionBytesMax caps the records of one partition in one response
+ * @param fetchSessionBytesMax caps the memory of all fetch sessions
  * @param retentionDefault zero if unlimited
  */
 public record KafkaConfig(
@@ -20,6 +21,7 @@ public record KafkaConfig(
         Duration fetchWaitMax,
         int fetchBytesMax,
         int fetchPartitionBytesMax,
+        long fetchSessionBytesMax,
         int partitionsDefault,
         int replicasDefault,
         Duration retentionDefault) {}

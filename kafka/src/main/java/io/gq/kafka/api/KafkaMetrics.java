@@ -31,6 +31,12 @@ public interface KafkaMetrics {
     /** @param rack the consumer's; empty if it named none */
     default void fetchDone(String rack, long bytes, long nanos) {}
 
+    /** The memory of all fetch sessions has grown by this many bytes, or shrunk if negative. */
+    default void fetchSessionsGrew(long bytes) {}
+
+    /** A fetch session was not opened, or was closed, for lack of memory. */
+    default void fetchSessionDeclined() {}
+
     /** A request, or one partition of it, was rejected by a service. */
     default void refused(ErrorCode code) {}
 

@@ -1,5 +1,6 @@
 package io.gq.kafka.api;
 
+import io.gq.core.service.BufferLoan;
 import io.gq.core.service.Principal;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * @param clientId empty if the client sent none
  * @param clientHost the client's IP address
  * @param abandoned completes if the connection closes or the broker starts to shut down while this request is in progress
+ * @param loan is closed once the response is sent or dropped
  */
 public record RequestContext(
         Principal principal,
@@ -18,4 +20,5 @@ public record RequestContext(
         String clientId,
         String clientHost,
         CompletableFuture<Void> abandoned,
-        ConnectionState connection) {}
+        ConnectionState connection,
+        BufferLoan loan) {}

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.gq.core.service.FetchService.FetchQuery;
 import io.gq.core.service.FetchService.Fetched;
 import io.gq.core.service.FetchService.PartitionQuery;
-import io.gq.core.service.Isolation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,11 +38,6 @@ final class GapReader {
         return new GapReader(query, fetched, service).continueFrom(0);
     }
 
-    /** Returns the offset at which a partition ends for this reader. */
-    static long endOffset(Fetched fetched, Isolation isolation) {
-        return isolation == Isolation.READ_COMMITTED ? fetched.lastStableOffset() : fetched.highWatermark();
-    }
-
     private CompletableFuture<List<Fetched>> continueFrom(int first) {
         for (int i = first; i < results.size(); i++) {
             if (!isInGap(results.get(i))) {
@@ -66,6 +60,7 @@ final class GapReader {
         reads++;
         PartitionQuery asked = query.partitions().get(index);
         PartitionQuery rest = new PartitionQuery(asked.topic(), asked.partition(), last.nextOffset(), READ_BYTES, 0, 0);
+        // On the heap, because the request's loan would hold every discarded read until the response is sent.
         return service.apply(new FetchQuery(
                         List.of(rest),
                         Duration.ZERO,
@@ -100,7 +95,7 @@ final class GapReader {
 
     private boolean isInGap(Fetched fetched) {
         return fetched.batches().hasRemaining()
-                && fetched.nextOffset() < endOffset(fetched, query.isolation())
+                && fetched.nextOffset() < fetched.endOffset(query.isolation())
                 && ReadFilter.omitsAll(fetched.batches());
     }
 }

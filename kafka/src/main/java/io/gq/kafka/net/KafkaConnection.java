@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.gq.core.BrokerException;
 import io.gq.core.activity.ClientConnection;
 import io.gq.core.quota.Delay;
+import io.gq.core.service.BufferLoan;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.Origin;
 import io.gq.core.service.ProcessBudgets;
@@ -94,7 +95,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
             ByteBuffer frame,
             long startNanos,
             CompletableFuture<ApiMessage> response,
-            CompletableFuture<Void> abandoned) {}
+            CompletableFuture<Void> abandoned,
+            BufferLoan loan) {}
 
     public KafkaConnection(ConnectionEnvironment env, ApiRegistry apis, KafkaListener listener, Channel channel) {
         this.env = env;
@@ -106,7 +108,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
         this.clientHost = origin.address();
         this.client = env.connections().open("kafka", origin, channel.remoteAddress());
         this.handlerState = new ConnectionState(client);
-        channel.closeFuture().addListener(closed -> client.close());
+        channel.closeFuture().addListener(closed -> handlerState.closed());
         this.gate = new LoginGate(
                 env, channel, origin, listener.limits().handshakeTimeout(), reason -> onEventLoop(() -> abort(reason)));
         this.quota = new ConnectionQuota(env.quotas(), env.nanoTime(), gate.login(), handlerState);
@@ -296,7 +298,12 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
         quota.started(request);
         client.identify(gate.login().principal(), request.clientId());
         Exchange exchange = new Exchange(
-                request, frame, env.nanoTime().getAsLong(), new CompletableFuture<>(), new CompletableFuture<>());
+                request,
+                frame,
+                env.nanoTime().getAsLong(),
+                new CompletableFuture<>(),
+                new CompletableFuture<>(),
+                new BufferLoan());
         if (state == State.DISCONNECTED) {
             exchange.abandoned().complete(null);
         }
@@ -306,7 +313,11 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
             frames.release(frame);
         }
         inFlight.add(exchange);
-        exchange.response().whenComplete((response, failure) -> onEventLoop(this::advance));
+        exchange.response().whenComplete((response, failure) -> {
+            if (!onEventLoop(this::advance)) {
+                exchange.loan().close();
+            }
+        });
         RequestContext context = new RequestContext(
                 gate.login().principal(),
                 listener.name(),
@@ -314,7 +325,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 request.clientId(),
                 clientHost,
                 exchange.abandoned(),
-                handlerState);
+                handlerState,
+                exchange.loan());
         suspended = request.isProduce();
         (request.runsInRound() ? env.rounds() : env.workers()).execute(() -> {
             handle(context, exchange);
@@ -352,11 +364,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 frames.release(exchange.frame());
             }
             env.metrics().requestDone(request.api().key().name, env.nanoTime().getAsLong() - exchange.startNanos());
+            // After a failure, parts of the response may be queued.
+            ChannelFuture lastUse = channel.closeFuture();
             try {
                 ApiMessage response = responseOf(exchange);
                 if (request.expects(response) && channel.isActive()) {
                     quota.responding(request, response);
                     lastWrite = write(ResponseFrame.encode(request, response));
+                    lastUse = lastWrite;
                 }
             } catch (CloseConnectionException e) {
                 abort(String.valueOf(e.getMessage()));
@@ -367,6 +382,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
                         request.version(),
                         e);
                 abort("internal error");
+            } finally {
+                if (!exchange.loan().isEmpty()) {
+                    lastUse.addListener(done -> exchange.loan().close());
+                }
             }
         }
         if (lastWrite != null) {
@@ -427,11 +446,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void onEventLoop(Runnable task) {
+    /** Returns false if the loop has stopped. */
+    private boolean onEventLoop(Runnable task) {
         try {
             channel.eventLoop().execute(task);
+            return true;
         } catch (RejectedExecutionException e) {
             log.debug("the Kafka listener stopped before a request completed client={}", clientHost);
+            return false;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.gq.kafka.net;
 
 import io.gq.kafka.api.BatchRanges;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.nio.ByteBuffer;
@@ -15,10 +16,13 @@ import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
-/** An encoded response with its size prefix. Record batches are copied only once, into the socket's buffers. */
+/** An encoded response with its size prefix. Large ranges of batches in direct memory are sent without a copy, and all others with one. */
 final class ResponseFrame extends ByteBufferAccessor {
     /** Small enough for Netty to pool. */
     private static final int CHUNK_BYTES = 128 << 10;
+
+    /** Copying a shorter range costs less than a buffer and a write of its own. */
+    private static final int UNCOPIED_BYTES_MIN = 16 << 10;
 
     private final List<ByteBuffer> parts = new ArrayList<>();
     private final int bytes;
@@ -81,11 +85,27 @@ final class ResponseFrame extends ByteBufferAccessor {
         return bytes;
     }
 
-    /** Writes the frame, once and without flushing, and returns the future of its last bytes. */
+    /** Writes the frame, once and without flushing. Its batches must stay valid until the returned future is done. */
     ChannelFuture writeTo(Channel channel) {
-        int left = bytes;
+        int first = 0;
+        for (int i = 0; i < parts.size(); i++) {
+            ByteBuffer part = parts.get(i);
+            if (part.isDirect() && part.remaining() >= UNCOPIED_BYTES_MIN) {
+                var unusedCopy = writeCopy(channel, parts.subList(first, i));
+                var unused = channel.write(Unpooled.wrappedBuffer(part));
+                first = i + 1;
+            }
+        }
+        return writeCopy(channel, parts.subList(first, parts.size()));
+    }
+
+    private static ChannelFuture writeCopy(Channel channel, List<ByteBuffer> copied) {
+        int left = 0;
+        for (ByteBuffer part : copied) {
+            left += part.remaining();
+        }
         ByteBuf chunk = channel.alloc().ioBuffer(Math.min(left, CHUNK_BYTES));
-        for (ByteBuffer part : parts) {
+        for (ByteBuffer part : copied) {
             while (part.hasRemaining()) {
                 if (!chunk.isWritable()) {
                     var unused = channel.write(chunk);

@@ -4,6 +4,7 @@ import io.gq.core.io.StorageFile;
 import io.gq.core.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /**
  * Walks the batches of a segment from the start of an entry. A batch's checksum does not cover its base offset, so each must continue the
@@ -16,7 +17,7 @@ final class BatchCursor {
     private final LogSegment segment;
     private final StorageFile file;
     private final long end;
-    private final ByteBuffer window;
+    private ByteBuffer window = ByteBuffer.allocate(0);
     private long windowStart;
     private long position;
     private long offset;
@@ -28,9 +29,6 @@ final class BatchCursor {
         this.position = first.position();
         this.offset = first.baseOffset();
         this.end = end;
-        this.window =
-                ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, Math.max(RecordBatch.HEADER_BYTES, end - position)));
-        window.limit(0);
         windowStart = position;
     }
 
@@ -51,6 +49,7 @@ final class BatchCursor {
     RecordBatch header() throws IOException {
         long at = position - windowStart;
         if (at + RecordBatch.HEADER_BYTES > window.limit()) {
+            growWindow();
             file.read(window.clear(), position);
             window.flip();
             windowStart = position;
@@ -62,6 +61,15 @@ final class BatchCursor {
         RecordBatch header = RecordBatch.at(window, (int) at);
         checkFrame(header);
         return header;
+    }
+
+    /** Most reads start at an entry's first batch and need only that header. A window pays off only while the batches are small. */
+    private void growWindow() {
+        boolean small = window.hasRemaining() && position - windowStart < WINDOW_BYTES / 4;
+        int bytes = (int) Math.max(RecordBatch.HEADER_BYTES, small ? Math.min(WINDOW_BYTES, end - position) : 0);
+        if (bytes > window.capacity()) {
+            window = ByteBuffer.allocate(bytes);
+        }
     }
 
     void advance() throws IOException {
@@ -85,9 +93,8 @@ final class BatchCursor {
      *
      * @param bytesMax does not limit the first batch
      */
-    ByteBuffer read(long toOffset, int bytesMax, boolean checkCrc) throws IOException {
-        ByteBuffer bytes =
-                ByteBuffer.allocate((int) Math.min(end - position, Math.max(bytesMax, header().sizeInBytes())));
+    ByteBuffer read(long toOffset, int bytesMax, boolean checkCrc, IntFunction<ByteBuffer> buffers) throws IOException {
+        ByteBuffer bytes = buffers.apply((int) Math.min(end - position, Math.max(bytesMax, header().sizeInBytes())));
         file.read(bytes, position);
         bytes.flip();
         int at = 0;

@@ -43,7 +43,7 @@ public final class HeldLog implements AutoCloseable {
                     BatchCursor cursor =
                             new BatchCursor(segment, segment.index().row(first), end);
                     cursor.seek(from);
-                    return cursor.read(to, bytesMax, true);
+                    return cursor.read(to, bytesMax, true, ByteBuffer::allocate);
                 }
             }
         } catch (DamagedLogException e) {

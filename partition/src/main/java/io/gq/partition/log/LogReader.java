@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what is committed, while the log is written, rolled, trimmed and compacted. Safe for use by many threads. */
@@ -26,10 +27,17 @@ public final class LogReader {
      * @throws BrokerException OFFSET_OUT_OF_RANGE below the log start or above the log end; STORAGE_ERROR, REPLICA_DAMAGED
      */
     public Slice read(long offset, int bytesMax) {
+        return read(offset, bytesMax, ByteBuffer::allocate);
+    }
+
+    /** @param buffers returns an empty buffer with exactly the given number of bytes remaining */
+    public Slice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
         long highWatermark = log.highWatermark(); // before the segments: they are at least as new then
         try {
             checkRange(offset);
-            Slice slice = offset >= highWatermark ? null : stable(() -> readCommitted(offset, bytesMax, highWatermark));
+            Slice slice = offset >= highWatermark
+                    ? null
+                    : stable(() -> readCommitted(offset, bytesMax, highWatermark, buffers));
             checkRange(offset);
             return slice == null ? new Slice(ByteBuffer.allocate(0), offset, highWatermark, log.startOffset()) : slice;
         } catch (IOException e) {
@@ -122,7 +130,8 @@ public final class LogReader {
         return cursor.position();
     }
 
-    private @Nullable Slice readCommitted(long offset, int bytesMax, long highWatermark) throws IOException {
+    private @Nullable Slice readCommitted(
+            long offset, int bytesMax, long highWatermark, IntFunction<ByteBuffer> buffers) throws IOException {
         List<LogSegment> segments = log.segments();
         for (int i = floor(segments, offset); i < segments.size(); i++) {
             LogSegment segment = segments.get(i);
@@ -139,7 +148,7 @@ public final class LogReader {
             BatchCursor cursor = new BatchCursor(segment, row, end);
             cursor.seek(offset);
             ByteBuffer batches =
-                    cursor.read(highWatermark, bytesMax, log.config().checkCrcOnRead());
+                    cursor.read(highWatermark, bytesMax, log.config().checkCrcOnRead(), buffers);
             return new Slice(batches, cursor.offset(), highWatermark, log.startOffset());
         }
         return null;

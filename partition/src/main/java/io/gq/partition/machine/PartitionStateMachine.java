@@ -56,6 +56,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -578,14 +579,14 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     }
 
     @Override
-    public Slice read(long offset, int bytesMax) {
-        return tiers().read(offset, bytesMax);
+    public Slice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
+        return tiers().read(offset, bytesMax, buffers);
     }
 
     @Override
-    public Slice readCommitted(long offset, int bytesMax) {
+    public Slice readCommitted(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
         long lastStableOffset = lastStableOffset();
-        return CommittedReader.filter(read(offset, bytesMax), offset, lastStableOffset, tables.transactions());
+        return CommittedReader.filter(read(offset, bytesMax, buffers), offset, lastStableOffset, tables.transactions());
     }
 
     @Override

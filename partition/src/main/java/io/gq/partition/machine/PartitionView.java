@@ -7,7 +7,9 @@ import io.gq.partition.log.Slice;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.machine.config.PartitionConfig;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 
 /** A replica of a partition as readers see it: what is committed, and nothing else. Safe for use by many threads. */
@@ -53,10 +55,19 @@ public interface PartitionView {
      *     STORAGE_ERROR. From the high watermark to the log end the answer is empty
      * @throws io.gq.partition.tier.NotLocalException below the local start, until the records are in the cache
      */
-    Slice read(long offset, int bytesMax);
+    default Slice read(long offset, int bytesMax) {
+        return read(offset, bytesMax, ByteBuffer::allocate);
+    }
+
+    /** @param buffers provides the memory for local batches: an empty buffer with exactly the given number of bytes remaining */
+    Slice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers);
 
     /** Like {@link #read}, but stops at the last stable offset and returns aborted batches without their records. */
-    Slice readCommitted(long offset, int bytesMax);
+    default Slice readCommitted(long offset, int bytesMax) {
+        return readCommitted(offset, bytesMax, ByteBuffer::allocate);
+    }
+
+    Slice readCommitted(long offset, int bytesMax, IntFunction<ByteBuffer> buffers);
 
     /** Whether the offset is the marker of an aborted transaction. Needs no disk if {@link #readsFromMemory} is true for the offset. */
     boolean isAbortMarker(long offset);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -97,11 +98,11 @@ public final class TieredLog {
     }
 
     /** As {@link PartitionView#read}. */
-    Slice read(long offset, int bytesMax) {
+    Slice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
         return either(
                 offset,
                 () -> {
-                    Slice slice = local.reader().read(offset, bytesMax);
+                    Slice slice = local.reader().read(offset, bytesMax, buffers);
                     long start = catalogue.logStart(slice.logStartOffset());
                     return new Slice(slice.batches(), slice.nextOffset(), slice.highWatermark(), start);
                 },

@@ -57,6 +57,8 @@ class LibraryRulesTest {
                         "io.gq.raft..", "io.gq.kafka..", "io.gq.broker", "io.gq.broker.grpc", "io.gq.broker.peer")
                 .and()
                 .doNotHaveFullyQualifiedName("io.gq.broker.node.TcpNetwork")
+                .and()
+                .doNotHaveFullyQualifiedName("io.gq.broker.node.PooledReadBuffers")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")

@@ -4,7 +4,9 @@ import io.gq.broker.config.Listener;
 import io.gq.broker.config.TieringConfig;
 import io.gq.broker.node.NodeNetwork;
 import io.gq.broker.peer.Connector;
+import io.gq.broker.service.ReadBuffers;
 import io.gq.core.objects.ObjectStore;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.FrontDoor;
 import io.gq.kafka.KafkaFrontDoor;
 import io.gq.kafka.api.KafkaEnvironment;
@@ -22,7 +24,9 @@ import io.gq.simulation.network.SimulatedServerBuilder;
 import io.gq.simulation.world.SimulatedProcess;
 import io.grpc.ServerBuilder;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -57,6 +61,16 @@ record SimulatedNodeNetwork(
     public ServerBuilder<?> grpcServer(Listener listener) {
         return new SimulatedServerBuilder(
                 process, host, listener.bind().port(), listener.tls().isPresent());
+    }
+
+    /** Overwrites a buffer when its loan closes, so that a client notices if the broker sends it afterwards. */
+    @Override
+    public ReadBuffers readBuffers(ByteBudget budget) {
+        return (bytes, loan) -> {
+            byte[] memory = new byte[bytes];
+            loan.add(() -> Arrays.fill(memory, (byte) 0x55));
+            return ByteBuffer.wrap(memory);
+        };
     }
 
     @Override
