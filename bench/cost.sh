@@ -6,9 +6,9 @@ set -euo pipefail
 usage() {
   cat <<'U'
 usage: cost.sh [--load NAME] [--baseline DIR] [--rate N] [--producers N] [--partitions N] [--size SIZE] [--sync-delay MS]
-               [--warm-up S] [--time S] [--port-offset P]
+               [--brokers N] [--warm-up S] [--time S] [--port-offset P]
 
-Starts three brokers in a temporary directory and runs a load. Prints the thread wake-ups, write calls, syncs, bytes written to files,
+Starts brokers in a temporary directory and runs a load. Prints the thread wake-ups, write calls, syncs, bytes written to files,
 allocated bytes and CPU time per unit of that load, for all brokers together and minus their idle rates. Write calls include socket sends.
 On a saturated machine, records share Raft entries, which lowers every count; the output shows how far.
 
@@ -16,14 +16,17 @@ On a saturated machine, records share Raft entries, which lowers every count; th
                     consume             The SDK reads 256 MB repeatedly, at full speed. Per MB (1,000,000 bytes).
                     kafka-consume       The same with Kafka's client.
                     kafka-produce       Kafka's client produces batches of 64 KB at full speed. Per MB.
-                    kafka-tail          Each record goes to a random partition, and one Kafka consumer reads them all. Per record.
+                    kafka-tail          Records go to the first 30 partitions, and one Kafka consumer reads all partitions. Per record.
                     kafka-transactions  Kafka's client commits one record to each of three partitions. Per transaction.
+                    rest-produce        curl sends one small record after another. Per record.
+                    rest-enqueue        The same with jobs.
   --baseline DIR    Run the build in DIR at the same time, under the same load, so that both see the same machine.
   --rate N          Records or transactions per second (default: 200). With 0, each producer of the SDK keeps one record in flight.
   --producers N     Number of producers in the load "produce" (default: 1).
   --partitions N    Number of partitions (default: 6).
   --size SIZE       Size of a record (default: 1KB).
   --sync-delay MS   Add this to every sync, to simulate a slow disk (default: 0).
+  --brokers N       Number of brokers, each with a replica of every partition: 1 to 3 (default: 3).
   --warm-up S       Seconds of load before the measurement (default: 60).
   --time S          Seconds of measurement (default: 20). The idle rates are then measured for half as long.
   --port-offset P   Add P to every port, and P + 500 to those of the baseline (default: 3000).
@@ -32,7 +35,7 @@ Needs Linux and a C compiler. The brokers run with the optimizing compiler unles
 U
 }
 
-load=produce baseline="" rate=200 producers=1 partitions=6 size=1KB delay=0 warm_up=60 time=20 first_offset=3000
+load=produce baseline="" rate=200 producers=1 partitions=6 size=1KB delay=0 brokers=3 warm_up=60 time=20 first_offset=3000
 while [ $# -gt 0 ]; do
   case $1 in -h | --help) usage; exit 0 ;; esac
   case $1 in
@@ -43,6 +46,7 @@ while [ $# -gt 0 ]; do
     --partitions) partitions=${2:-} ;;
     --size) size=${2:-} ;;
     --sync-delay) delay=${2:-} ;;
+    --brokers) brokers=${2:-} ;;
     --warm-up) warm_up=${2:-} ;;
     --time) time=${2:-} ;;
     --port-offset) first_offset=${2:-} ;;
@@ -51,14 +55,14 @@ while [ $# -gt 0 ]; do
   [ -n "${2:-}" ] || usage_error "$1 needs a value"
   shift 2
 done
+whole_number --brokers "$brokers" 1 3
 # The load's unit, and the metric that counts it: its pattern, and how much of it makes one unit.
-REPLICAS=3
 case $load in
-  produce | kafka-tail) unit=record metric='^gq_partition_committed_records_total' per_unit=$REPLICAS ;;
+  produce | kafka-tail | rest-produce | rest-enqueue) unit=record metric='^gq_partition_committed_records_total' per_unit=$brokers ;;
   consume | kafka-consume) unit=MB metric='^gq_fetch_bytes_total' per_unit=1000000 ;;
   kafka-produce) unit=MB metric='^gq_produce_bytes_total' per_unit=1000000 ;;
   kafka-transactions) unit=transaction metric='^gq_kafka_request_seconds_count.*"EndTxn"' per_unit=1 ;;
-  *) usage_error "--load: $load (expected: produce, consume, kafka-consume, kafka-produce, kafka-tail or kafka-transactions)" ;;
+  *) usage_error "--load: $load (expected: one of the loads in --help)" ;;
 esac
 whole_number --rate "$rate" 0 10000000
 whole_number --producers "$producers" 1 1000
@@ -70,6 +74,7 @@ whole_number --port-offset "$first_offset" 0 45000
 [ -z "$baseline" ] || [ -x "$baseline/scripts/start-cluster.sh" ] || usage_error "--baseline: $baseline (expected: a build of gq)"
 [ -r /proc/self/io ] || fail "/proc/self/io is missing; this benchmark needs Linux with task accounting"
 command -v cc > /dev/null || fail "cc is not on the PATH; install a C compiler"
+[[ $load != rest-* ]] || command -v curl > /dev/null || fail "curl is not on the PATH; install it"
 
 builds=("$GQ_ROOT" ${baseline:+"$baseline"})
 loads=()
@@ -95,7 +100,7 @@ for_brokers() {
   local build node pid
   for build in "${!builds[@]}"; do
     select_build "$build"
-    for node in 1 2 3; do
+    for node in $(seq "$brokers"); do
       pid=$(pid_of "$node") || { show_log "$node"; fail "broker$node of ${builds[build]} has exited"; }
       "$1" "$build" "$node" "$pid"
     done
@@ -136,6 +141,11 @@ measure() {
   { for_brokers sample_process; for_brokers sample_metrics; } | sed "s/^/$1 after /" >> "$work/samples"
 }
 
+# post_repeatedly <path> <body>: curl expands the range in the fragment, and sends all requests on one connection.
+post_repeatedly() {
+  exec setsid curl --silent --show-error --fail --fail-early --json "$2" "http://127.0.0.1:$(http_port 1)/api/v1/$1#[1-1000000000]" > /dev/null
+}
+
 # start_load <build's directory>: Linux shares the processors between sessions first, and each broker has its own.
 start_load() {
   local seconds=$((warm_up + time + 300)) pace=(--rate "$rate")
@@ -144,6 +154,8 @@ start_load() {
   case $load in
     produce) exec setsid "$1/bin/gq" bench produce --topic cost --producers "$producers" --linger 0ms "${pace[@]}" "${common[@]}" ;;
     consume) exec setsid "$1/bin/gq" bench consume --partitions "$partitions" "${common[@]}" ;;
+    rest-produce) post_repeatedly topics/cost/records '{"value":"hello"}' ;;
+    rest-enqueue) post_repeatedly queues/jobs/jobs '{"type":"welcome","payload":{"user":4711}}' ;;
     *)
       exec setsid "$JAVA" "${options[@]}" -cp "${jar[0]}:$target/lib/*" io.gq.bench.compare.KafkaCostLoad \
         "$load" "127.0.0.1:$(kafka_port 1)" cost "$partitions" "$size" "$rate" "$seconds"
@@ -165,10 +177,12 @@ for build in "${!builds[@]}"; do
   select_build "$build"
   say "starting ${builds[build]} ..."
   LD_PRELOAD=$work/syscalls.so COST_COUNTS=$work/counts COST_SYNC_DELAY_MS=$delay GQ_JIT=${GQ_JIT:-full} \
-    "${builds[build]}/scripts/start-cluster.sh" --dir "$DIR" --port-offset "$OFFSET" > "$work/start.log" 2>&1 ||
+    "${builds[build]}/scripts/start-cluster.sh" --nodes "$brokers" --dir "$DIR" --port-offset "$OFFSET" > "$work/start.log" 2>&1 ||
     { cat "$work/start.log" >&2; fail "the cluster did not start"; }
-  "${builds[build]}/bin/gq-admin" create-topic cost --partitions "$partitions" --replicas "$REPLICAS" ${retention[@]+"${retention[@]}"} \
+  "${builds[build]}/bin/gq-admin" create-topic cost --partitions "$partitions" --replicas "$brokers" ${retention[@]+"${retention[@]}"} \
     --bootstrap "127.0.0.1:$(grpc_port 1)" --timeout 10m > /dev/null
+  [ "$load" != rest-enqueue ] ||
+    "${builds[build]}/bin/gq-admin" create-queue jobs --jobs --partitions "$partitions" --bootstrap "127.0.0.1:$(grpc_port 1)" > /dev/null
 done
 
 say "warming up for $warm_up s, then measuring for $time s ..."

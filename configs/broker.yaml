@@ -150,6 +150,9 @@ server:
   handshake_timeout: 5s
   # Number of threads that handle calls.
   executor_threads: 4
+  # Number of event loops, which serve gRPC, Kafka and Raft connections and run most writes. With 0, it is half the number
+  # of processors, from 1 to 8. Set it in a container that has no CPU limit, where the broker sees all of the host's processors.
+  event_loops: 0
 
 # --- Produce and fetch ----------------------------------------------------------------------------------------------------
 
@@ -220,8 +223,8 @@ append:
 storage:
   # Maximum step by which a segment file grows. Steps start at 64KB and then match the segment's current size.
   preallocate_bytes: 4MB
-  # Maximum number of concurrent fdatasync calls on segments and Raft logs, across all partitions. The state store
-  # is exempt. Raise it for disks that handle many syncs in parallel, but note that Linux writeback
+  # Maximum number of concurrent fdatasync calls on segments and Raft logs, across all partitions. The write-ahead log, the
+  # controller and the state store are exempt. Raise it for disks that handle many syncs in parallel, but note that Linux writeback
   # throttling (/sys/block/DEVICE/queue/wbt_lat_usec) makes hundreds of them wait for each other.
   syncs_max: 4
   # Number of threads that delete and sync files in the background, shared by all partitions. The syncs that
@@ -345,6 +348,9 @@ raft:
   # Heap for the cached entries of all Raft logs on this broker. Entries that are only in the write-ahead log so far stay
   # in memory regardless.
   log_cache_bytes: 64MB
+  # Size of a file of the write-ahead log. Deleting one takes two syncs for each partition that has written to it, so raise
+  # this if many partitions are active on a disk with few IOPS. After a crash, the broker reads up to three files into its heap.
+  write_ahead_file_bytes: 32MB
   # Number of entries between the controller's checkpoints.
   controller_snapshot_entries: 2000
   # Maximum number of entries waiting to be committed, per partition. Above it, requests fail with THROTTLED.

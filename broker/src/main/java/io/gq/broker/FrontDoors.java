@@ -21,6 +21,7 @@ import io.gq.core.security.Authorizer;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
 import io.gq.core.service.HealthView;
+import io.gq.proto.v1.TransactionPeerGrpc;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.time.Duration;
@@ -119,6 +120,10 @@ final class FrontDoors {
                         BrokerEndpoint.FETCH,
                         threads.rounds(),
                         BrokerEndpoint.PRODUCE,
+                        threads.rounds(),
+                        TransactionPeerGrpc.getEnlistMethod().getFullMethodName(),
+                        threads.rounds(),
+                        TransactionPeerGrpc.getWriteMarkerMethod().getFullMethodName(),
                         threads.rounds())));
     }
 

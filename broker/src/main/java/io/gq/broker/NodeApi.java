@@ -54,6 +54,7 @@ final class NodeApi implements AutoCloseable {
                 runtime.nanoClock(),
                 runtime.random(),
                 workers,
+                runtime.threads().loops(),
                 node.services().budgets().fetch());
         Connector connector = runtime.network().peers(workers);
         BrokerMetrics metrics = runtime.metrics();
@@ -109,6 +110,7 @@ final class NodeApi implements AutoCloseable {
                 },
                 peers,
                 workers,
+                runtime.threads().rounds(),
                 runtime.scheduler(),
                 runtime.clock(),
                 runtime.nanoClock(),

@@ -529,6 +529,7 @@ final class NodeServices {
                 changes,
                 utilization::ofAll,
                 runtime.scheduler(),
+                runtime.threads().rounds(),
                 runtime.threads().reads(),
                 state.clock(),
                 runtime.nanoClock(),

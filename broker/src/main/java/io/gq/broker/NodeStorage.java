@@ -135,7 +135,7 @@ final class NodeStorage {
                 new NodeHost.Environment(
                         runtime.disk(),
                         new BudgetedFiles(
-                                new GatedFiles(directory.files(), syncs, calls),
+                                new GatedFiles(directory.files(), syncs, calls, NodeHost.sharedLogs(directory.path())),
                                 runtime.disk().openFilesMax()),
                         calls,
                         new LogCache(

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates API requests, matches them to routes and runs their handlers on the worker pool. */
+/** Authenticates API requests, matches them to routes and runs their handlers on the worker pool, or small appends on an event loop. */
 final class ApiRouter {
 
     static final String PREFIX = "/api/v1";
@@ -45,6 +45,7 @@ final class ApiRouter {
     private static final Logger LOG = LoggerFactory.getLogger(ApiRouter.class);
     private static final Pattern JSON_TYPE = Pattern.compile("(?i)application/(merge-patch\\+)?json\\s*(;.*)?");
     private static final int BODIES_BYTES_MAX = 32 << 20;
+    private static final int SMALL_BODY_BYTES_MAX = 8 << 10;
 
     /** Slows down clients that ignore Retry-After. */
     private static final long OVERLOAD_DELAY_MS = 1_000;
@@ -222,9 +223,7 @@ final class ApiRouter {
         String path = request.path();
         open.add(exchange);
         var unused = body.read(vertx, request)
-                .thenCompose(content -> RequestQuota.writes(route)
-                        ? writes.run(exchange.closed()::isDone, () -> exchange.run(content))
-                        : completedFuture(content).thenComposeAsync(exchange::run, env.workers()))
+                .thenCompose(content -> start(route, exchange, content))
                 .whenCompleteAsync(
                         (result, failure) -> {
                             body.release();
@@ -235,7 +234,27 @@ final class ApiRouter {
                             int status = exchange.respond(failure == null ? result : problem(failure));
                             log(route, path, exchange.principal(), status);
                         },
-                        env.workers());
+                        respond -> {
+                            if (isSmallAppend(route, body.bytes())) {
+                                respond.run();
+                            } else {
+                                env.workers().execute(respond);
+                            }
+                        });
+    }
+
+    /** Such a request costs less than waking the workers for it would. */
+    private static boolean isSmallAppend(Routes.Route route, long bodyBytes) {
+        return bodyBytes <= SMALL_BODY_BYTES_MAX && RequestQuota.appends(route);
+    }
+
+    private CompletableFuture<Object> start(Routes.Route route, Exchange exchange, byte[] content) {
+        if (isSmallAppend(route, content.length)) {
+            return writes.runSmall(env.loops(), exchange.closed()::isDone, () -> exchange.run(content));
+        }
+        return RequestQuota.writes(route)
+                ? writes.run(exchange.closed()::isDone, () -> exchange.run(content))
+                : completedFuture(content).thenComposeAsync(exchange::run, env.workers());
     }
 
     private void log(Routes.Route route, String path, Principal principal, int status) {

@@ -73,6 +73,11 @@ final class BodyReader {
         result.completeExceptionally(new BrokerException(code, message));
     }
 
+    /** How much of the body has been accepted. Call it after {@link #read} has completed. */
+    long bytes() {
+        return charged;
+    }
+
     /** Call once, after {@link #read} has completed. */
     void release() {
         budget.release(charged);

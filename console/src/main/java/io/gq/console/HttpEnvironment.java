@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
  * @param clusterId empty until the broker has joined its cluster
  * @param secrets cryptographically strong and thread-safe
  * @param workers runs the handlers
+ * @param loops runs the short steps of a small write on the broker's event loops
  * @param fetchBudget bounds the large responses that are not yet written
  */
 public record HttpEnvironment(
@@ -27,4 +28,5 @@ public record HttpEnvironment(
         LongSupplier nanoTime,
         RandomGenerator secrets,
         Executor workers,
+        Executor loops,
         ByteBudget fetchBudget) {}

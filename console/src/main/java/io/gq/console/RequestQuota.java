@@ -9,16 +9,21 @@ import io.gq.core.quota.ThrottledException;
 import io.gq.core.service.Principal;
 import java.time.Duration;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Applies the caller's quotas to one API request. Bytes count as they are sent, in JSON, on the broker that receives the request. */
 record RequestQuota(Quotas quotas, Routes.Route route, Principal principal) {
-    private static final Set<String> WRITES = Set.of(
+    private static final Set<String> APPENDS = Set.of(
             "POST /topics/{topic}/records",
             "POST /topics/{topic}/produce",
             "POST /queues/{queue}/jobs",
-            "POST /queues/{queue}/enqueue",
-            "POST /queues/{queue}/batches/{batch}/seal",
-            "PUT /topics/{topic}/schedules/{schedule}");
+            "POST /queues/{queue}/enqueue");
+
+    private static final Set<String> WRITES = Stream.concat(
+                    APPENDS.stream(),
+                    Stream.of("POST /queues/{queue}/batches/{batch}/seal", "PUT /topics/{topic}/schedules/{schedule}"))
+            .collect(Collectors.toUnmodifiableSet());
 
     private static final Set<String> READS = Set.of(
             "GET /topics/{topic}/records",
@@ -39,6 +44,11 @@ record RequestQuota(Quotas quotas, Routes.Route route, Principal principal) {
     /** Whether the route appends records. */
     static boolean writes(Routes.Route route) {
         return WRITES.contains(route.method() + " " + route.path());
+    }
+
+    /** Whether the route does nothing but append the records in its body. */
+    static boolean appends(Routes.Route route) {
+        return APPENDS.contains(route.method() + " " + route.path());
     }
 
     /** @throws ThrottledException if the caller is over a quota that the request counts towards */

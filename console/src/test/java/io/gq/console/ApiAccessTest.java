@@ -92,6 +92,7 @@ class ApiAccessTest {
                         System::nanoTime,
                         new SecureRandom(),
                         Runnable::run,
+                        Runnable::run,
                         fetchBudget));
     }
 

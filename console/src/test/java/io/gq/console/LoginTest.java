@@ -86,6 +86,7 @@ class LoginTest {
                         nanoTime::get,
                         new SecureRandom(),
                         Runnable::run,
+                        Runnable::run,
                         new ByteBudget(1)));
     }
 

@@ -67,6 +67,7 @@ final class OverloadedTest {
                         nanos::get,
                         new SecureRandom(),
                         workers,
+                        workers,
                         new ByteBudget(1 << 20)));
     }
 

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -118,6 +119,13 @@ public final class RaftHost implements GroupHost {
         }
     }
 
+    /** Selects the write-ahead log of the server in that directory, and the record of its length. */
+    public static Predicate<Path> writeAheadFiles(Path directory) {
+        Path log = directory.resolve(WAL_DIRECTORY);
+        Path ends = directory.resolve(SyncedEnds.NAME);
+        return path -> path.startsWith(log) || path.equals(ends);
+    }
+
     /** The controller has no group to share syncs with, and groups with replicated durability wait for none. */
     private WriteAheadLog openWal(IoThreads io) throws IOException {
         boolean shared = node.kind() == RaftHostKind.PARTITIONS;
@@ -133,6 +141,8 @@ public final class RaftHost implements GroupHost {
                 environment.nanoClock(),
                 environment.scheduler(),
                 io::afterRound,
+                // Other loops keep adding records, so the loop that synced first would never stop doing it.
+                io.lanes() > 1 ? io.groups() : io::afterRound,
                 io.groups(),
                 environment.background()));
     }

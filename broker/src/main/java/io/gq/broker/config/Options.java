@@ -65,7 +65,8 @@ final class Options {
                         s.duration("server.keepalive_timeout", "10s"),
                         s.duration("server.keepalive_min", "5s"),
                         s.duration("server.handshake_timeout", "5s"),
-                        s.integer("server.executor_threads", 4))),
+                        s.integer("server.executor_threads", 4),
+                        s.integer("server.event_loops", 0))),
                 s.section(() -> new ProduceConfig(
                         s.duration("produce.timeout", "30s"),
                         s.duration("produce.timeout_max", "10m"),
@@ -134,6 +135,7 @@ final class Options {
                         s.integer("raft.log_entries_kept", 20_000),
                         s.size("raft.log_segment_bytes", "64KB"),
                         s.size("raft.log_cache_bytes", "64MB"),
+                        s.size("raft.write_ahead_file_bytes", "32MB"),
                         s.integer("raft.controller_snapshot_entries", 2_000),
                         s.integer("raft.pending_entries_max", 1024),
                         s.size("raft.pending_bytes_max", "32MB"))),

@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param logEntriesKept entries kept before the checkpoint, for followers that are a little behind
  * @param logSegmentBytes of a file of the Raft log
  * @param logCacheBytes the heap for the entries of all Raft logs
+ * @param writeAheadFileBytes the size at which the write-ahead log starts a new file
  * @param controllerSnapshotEntries as {@code snapshotEntries}, for the controller group
  * @param pendingEntriesMax proposals of one partition that wait for their commit; more are THROTTLED
  * @param pendingBytesMax the same in bytes
@@ -31,6 +32,7 @@ public record RaftSettings(
         int logEntriesKept,
         ByteSize logSegmentBytes,
         ByteSize logCacheBytes,
+        ByteSize writeAheadFileBytes,
         int controllerSnapshotEntries,
         int pendingEntriesMax,
         ByteSize pendingBytesMax) {
@@ -57,6 +59,7 @@ public record RaftSettings(
                 .range("log_entries_kept", logEntriesKept, 0, 100_000_000)
                 .range("log_segment_bytes", logSegmentBytes, "64KB", "1GB")
                 .range("log_cache_bytes", logCacheBytes, "64KB", "64GB")
+                .range("write_ahead_file_bytes", writeAheadFileBytes, "1MB", "256MB")
                 .range("controller_snapshot_entries", controllerSnapshotEntries, 100, 100_000_000)
                 .range("pending_entries_max", pendingEntriesMax, 2, 100_000)
                 .range("pending_bytes_max", pendingBytesMax, "2MB", "256MB")

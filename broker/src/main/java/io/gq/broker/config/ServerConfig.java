@@ -15,6 +15,7 @@ import java.time.Duration;
  * @param keepaliveMin a client that pings more often is disconnected
  * @param handshakeTimeout for TLS and HTTP/2 together
  * @param executorThreads that run calls
+ * @param eventLoops that serve the sockets of clients and of Raft; 0 derives the number from the processors
  */
 public record ServerConfig(
         int connectionsMax,
@@ -25,7 +26,10 @@ public record ServerConfig(
         Duration keepaliveTimeout,
         Duration keepaliveMin,
         Duration handshakeTimeout,
-        int executorThreads) {
+        int executorThreads,
+        int eventLoops) {
+
+    private static final int DERIVED_LOOPS_MAX = 8;
 
     public ServerConfig {
         new Checks("server.")
@@ -38,6 +42,11 @@ public record ServerConfig(
                 .range("keepalive_min", keepaliveMin, "0s", "1d")
                 .range("handshake_timeout", handshakeTimeout, "100ms", "5m")
                 .range("executor_threads", executorThreads, 1, 1024)
+                .range("event_loops", eventLoops, 0, 32)
                 .done();
+    }
+
+    public int eventLoopsFor(int processors) {
+        return eventLoops > 0 ? eventLoops : Math.max(1, Math.min(DERIVED_LOOPS_MAX, processors / 2));
     }
 }

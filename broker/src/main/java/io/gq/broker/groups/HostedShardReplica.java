@@ -37,6 +37,11 @@ record HostedShardReplica(HostedPartition partition) implements ShardReplica {
     }
 
     @Override
+    public boolean readsFromMemory(long offset) {
+        return partition.view().readsFromMemory(offset);
+    }
+
+    @Override
     public Slice read(long offset, int bytesMax) {
         return partition.view().read(offset, bytesMax);
     }

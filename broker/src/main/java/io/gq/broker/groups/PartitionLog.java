@@ -29,6 +29,7 @@ final class PartitionLog implements ShardLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionLog.class);
     private static final int READ_BYTES = 1 << 20;
+    private static final int ROUND_RECORDS_MAX = 64;
 
     /** Takes records in their order. */
     interface Reader {
@@ -38,6 +39,7 @@ final class PartitionLog implements ShardLog {
     private record Waiter(long end, CompletableFuture<Void> reached) {}
 
     private final ShardReplica replica;
+    private final Executor rounds;
     private final Executor executor;
     private final InstantSource clock;
     private final Duration barrierTimeout;
@@ -51,9 +53,14 @@ final class PartitionLog implements ShardLog {
     private Reader reader = (offset, value) -> {};
     private Runnable unsubscribe = () -> {};
 
-    /** @param executor reads; may wait for a disk */
-    PartitionLog(ShardReplica replica, Executor executor, InstantSource clock, Duration barrierTimeout) {
+    /**
+     * @param rounds reads a few records that were just written
+     * @param executor reads all others, and may wait for a disk
+     */
+    PartitionLog(
+            ShardReplica replica, Executor rounds, Executor executor, InstantSource clock, Duration barrierTimeout) {
         this.replica = replica;
+        this.rounds = rounds;
         this.executor = executor;
         this.clock = clock;
         this.barrierTimeout = barrierTimeout;
@@ -80,7 +87,15 @@ final class PartitionLog implements ShardLog {
 
     private void readSoon() {
         if (asked.getAndIncrement() == 0) {
-            executor.execute(this::read);
+            (isShortRead() ? rounds : executor).execute(this::read);
+        }
+    }
+
+    private boolean isShortRead() {
+        try {
+            return replica.highWatermark() - next <= ROUND_RECORDS_MAX && replica.readsFromMemory(next);
+        } catch (RuntimeException e) {
+            return false; // the read reports it
         }
     }
 

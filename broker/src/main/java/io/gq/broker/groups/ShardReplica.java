@@ -21,6 +21,9 @@ interface ShardReplica {
     /** Calls the listener when records are committed, until the result is run. */
     Runnable onHighWatermark(LongConsumer listener);
 
+    /** Whether {@link #read} would not wait for the disk. */
+    boolean readsFromMemory(long offset);
+
     /** Reads committed batches, starting with the one that contains the offset. */
     Slice read(long offset, int bytesMax);
 

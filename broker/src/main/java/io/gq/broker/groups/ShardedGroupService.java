@@ -67,6 +67,7 @@ public final class ShardedGroupService implements GroupService {
 
     /**
      * @param loads how much each broker has to do
+     * @param rounds runs short steps
      * @param reads reads logs; may wait for disks
      * @param shards of a topic that is yet to be made
      * @param controllers the number of configured controllers
@@ -82,6 +83,7 @@ public final class ShardedGroupService implements GroupService {
             MetadataChanges changes,
             Supplier<Map<NodeId, BrokerLoad>> loads,
             Scheduler scheduler,
+            Executor rounds,
             Executor reads,
             InstantSource clock,
             LongSupplier nanoClock,
@@ -161,7 +163,7 @@ public final class ShardedGroupService implements GroupService {
     }
 
     private Shard open(ShardReplica replica) {
-        PartitionLog log = new PartitionLog(replica, env.reads(), env.clock(), env.barrierTimeout());
+        PartitionLog log = new PartitionLog(replica, env.rounds(), env.reads(), env.clock(), env.barrierTimeout());
         Shard shard = new Shard(
                 replica,
                 log,

@@ -35,6 +35,7 @@ import io.gq.raft.GroupHost;
 import io.gq.raft.GroupListener;
 import io.gq.raft.RaftConfig;
 import io.gq.raft.RaftEnvironment;
+import io.gq.raft.RaftHost;
 import io.gq.raft.RaftHostKind;
 import io.gq.raft.RaftNode;
 import io.gq.raft.RaftTls;
@@ -54,6 +55,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,6 +211,12 @@ public final class NodeHost implements AutoCloseable {
             close(store);
             throw e;
         }
+    }
+
+    /** Selects the files that all partitions wait for. Each has one writer, so their syncs need no limit. */
+    public static Predicate<Path> sharedLogs(Path dataDir) {
+        Path controller = dataDir.resolve("controller");
+        return RaftHost.writeAheadFiles(dataDir.resolve("raft")).or(path -> path.startsWith(controller));
     }
 
     private static DiskFlusher flusher(Durability durability, Environment env) {
@@ -441,6 +449,7 @@ public final class NodeHost implements AutoCloseable {
                 .withElectionTimeout(s.electionTimeoutMin(), s.electionTimeoutMax())
                 .withTimeouts(s.requestTimeout(), s.catchUpTimeout())
                 .withLog(s.logSegmentBytes().toIntExact(), s.snapshotEntries(), s.logEntriesKept())
+                .withWriteAheadFileBytes(s.writeAheadFileBytes().toIntExact())
                 .withPending(s.pendingEntriesMax(), s.pendingBytesMax().toIntExact());
     }
 

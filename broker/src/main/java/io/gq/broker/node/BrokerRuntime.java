@@ -47,8 +47,10 @@ public record BrokerRuntime(
     /** The real ones. */
     public static BrokerRuntime create(BrokerConfig config) {
         selectNativeDirectory(config.dataDir());
+        int processors = Runtime.getRuntime().availableProcessors();
         RuntimeThreads threads = new RuntimeThreads(
-                Runtime.getRuntime().availableProcessors(),
+                processors,
+                config.server().eventLoopsFor(processors),
                 config.server().executorThreads(),
                 config.storage().flusherThreads());
         LiveConfig live = new LiveConfig(config);

@@ -28,6 +28,11 @@ public interface NodeNetwork {
     /** @param callbacks runs the callbacks of calls */
     Connector peers(Executor callbacks);
 
+    /** For small calls whose callbacks are short steps. The event loops send them and read the responses, which wakes no other thread. */
+    default Connector peersInRounds(Executor rounds) {
+        return peers(rounds);
+    }
+
     /** For the liveness mesh, whose callbacks run on {@link NodeThreads#mesh}. */
     Connector mesh();
 

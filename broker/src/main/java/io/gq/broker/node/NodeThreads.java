@@ -72,6 +72,11 @@ public interface NodeThreads extends AutoCloseable {
     /** Runs a short step in the calling event loop's current round, or soon if the caller is no event loop. */
     Executor rounds();
 
+    /** As {@link #rounds}, but a caller that is no event loop wakes one, so that the steps which follow need no further thread. */
+    default Executor loops() {
+        return rounds();
+    }
+
     /** How long an event loop has waited for a processor so far, on average; 0 if that is not known. */
     default long loopWaitNanos() {
         return 0;

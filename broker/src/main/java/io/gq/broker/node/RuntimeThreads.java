@@ -3,6 +3,7 @@ package io.gq.broker.node;
 import io.gq.core.time.Scheduler;
 import io.gq.core.time.Waits;
 import io.gq.raft.transport.SystemIoThreads;
+import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
@@ -23,7 +24,7 @@ public final class RuntimeThreads implements NodeThreads {
 
     private static final Logger LOG = LoggerFactory.getLogger(RuntimeThreads.class);
     private static final long CLOSE_WAIT_S = 5;
-    private static final int RAFT_IO_THREADS_MAX = 8;
+    private static final int PEER_IO_THREADS = 4;
     private static final int DELETING = 32;
     private static final int PASSWORDS_QUEUED_MAX = 64;
     /** Also bounds the memory of dead-letter work, since each thread holds one page of letters. */
@@ -55,6 +56,7 @@ public final class RuntimeThreads implements NodeThreads {
     private final ExecutorService audit;
     private final ExecutorService passwords;
     private final SystemIoThreads raftIo;
+    private final EventLoopGroup peerIo;
     private final RunQueueDelay loopDelay = new RunQueueDelay();
     private volatile boolean ready;
 
@@ -63,14 +65,16 @@ public final class RuntimeThreads implements NodeThreads {
      * @param callThreads that run calls from the network, which do not block
      * @param diskThreads that delete and sync files where nobody waits
      */
-    public RuntimeThreads(int cores, int callThreads, int diskThreads) {
+    public RuntimeThreads(int cores, int eventLoops, int callThreads, int diskThreads) {
         timer = scheduled(2, named("gq-timer"));
         mesh = scheduled(1, prompt("gq-mesh"));
         elections = Executors.newSingleThreadExecutor(prompt("gq-elections"));
         metadata = Executors.newSingleThreadExecutor(named("gq-metadata"));
-        hosting = Executors.newFixedThreadPool(Math.max(4, 2 * cores), named("gq-hosting"));
+        // A container without a CPU limit sees all of its host's processors, and each thread keeps buffers of its own.
+        int diskWaiters = Math.max(4, Math.min(2 * cores, 4 * eventLoops));
+        hosting = Executors.newFixedThreadPool(diskWaiters, named("gq-hosting"));
         deleting = idling(DELETING, named("gq-deleting"));
-        reads = Executors.newFixedThreadPool(Math.max(4, 2 * cores), named("gq-reads"));
+        reads = Executors.newFixedThreadPool(diskWaiters, named("gq-reads"));
         letters = idling(LETTER_THREADS, named("gq-letters"));
         routes = idling(Math.min(ROUTE_THREADS_MAX, Math.max(2, cores)), named("gq-routes"));
         api = idling(callThreads, named("gq-api"));
@@ -81,9 +85,9 @@ public final class RuntimeThreads implements NodeThreads {
         passwords = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(PASSWORDS_QUEUED_MAX), named("gq-passwords"));
         serving = Executors.newFixedThreadPool(callThreads, prompt("gq-serving"));
-        raftIo = new SystemIoThreads(
-                Math.max(1, Math.min(RAFT_IO_THREADS_MAX, cores / 2)), RuntimeThreads::prompt, RuntimeThreads::named);
+        raftIo = new SystemIoThreads(eventLoops, RuntimeThreads::prompt, RuntimeThreads::named);
         raftIo.runOnEachLoop(loopDelay::addCurrentThread);
+        peerIo = SystemIoThreads.newPlainLoops(PEER_IO_THREADS, named("gq-peer-io"));
         calls = Executors.newCachedThreadPool(named("gq-calls"));
         transfers = Executors.newCachedThreadPool(patient("gq-transfers"));
         candidates = idling(CANDIDATE_THREADS, prompt("gq-candidates"));
@@ -244,9 +248,19 @@ public final class RuntimeThreads implements NodeThreads {
         return raftIo;
     }
 
+    /** Moves the calls to other brokers, which include copies of whole replicas. */
+    EventLoopGroup peerIo() {
+        return peerIo;
+    }
+
     @Override
     public Executor rounds() {
         return raftIo::inRound;
+    }
+
+    @Override
+    public Executor loops() {
+        return raftIo::onLoop;
     }
 
     @Override
@@ -287,6 +301,7 @@ public final class RuntimeThreads implements NodeThreads {
     @Override
     public void close() {
         raftIo.close();
+        var unused = peerIo.shutdownGracefully(0, CLOSE_WAIT_S, TimeUnit.SECONDS);
         // Dead-letter work can be repeated, so the stop does not wait for the brokers that it has called.
         letters.shutdown();
         letterScans.shutdown();

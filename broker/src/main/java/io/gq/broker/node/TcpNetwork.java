@@ -23,6 +23,7 @@ import io.gq.raft.RaftNode;
 import io.gq.raft.transport.SystemIoThreads;
 import io.grpc.ServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.List;
@@ -40,7 +41,19 @@ record TcpNetwork(BrokerConfig config, Certificates certificates, RuntimeThreads
 
     @Override
     public Connector peers(Executor callbacks) {
-        return NettyConnector.forCalls(callbacks, peerTls());
+        return peers(callbacks, threads.peerIo());
+    }
+
+    @Override
+    public Connector peersInRounds(Executor rounds) {
+        return peers(rounds, threads.raftIo().loops());
+    }
+
+    private Connector peers(Executor callbacks, EventLoopGroup loops) {
+        return NettyConnector.forCalls(
+                callbacks,
+                peerTls(),
+                new NettyConnector.Loops(loops, threads.raftIo().clientChannelType()));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import java.util.Optional;
@@ -28,26 +29,38 @@ public final class NettyConnector implements Connector {
 
     private final Executor executor;
     private final Optional<SslContext> tls;
-    private final @Nullable EventLoopGroup meshLoop;
+    private final @Nullable Loops loops;
+    private final boolean mesh;
 
-    private NettyConnector(Executor executor, Optional<SslContext> tls, @Nullable EventLoopGroup meshLoop) {
+    /** Event loops, and the kind of socket that works with them. */
+    public record Loops(EventLoopGroup group, Class<? extends SocketChannel> sockets) {}
+
+    private NettyConnector(Executor executor, Optional<SslContext> tls, @Nullable Loops loops, boolean mesh) {
         this.executor = executor;
         this.tls = tls;
-        this.meshLoop = meshLoop;
+        this.loops = loops;
+        this.mesh = mesh;
     }
 
     /**
+     * Uses gRPC's own event loops.
+     *
      * @param executor runs the callbacks of calls
      * @param tls presents this broker's certificate; empty for plaintext
      */
     public static Connector forCalls(Executor executor, Optional<SslContext> tls) {
-        return new NettyConnector(executor, tls, null);
+        return new NettyConnector(executor, tls, null, false);
+    }
+
+    /** @param loops must outlive the connections */
+    public static Connector forCalls(Executor executor, Optional<SslContext> tls, Loops loops) {
+        return new NettyConnector(executor, tls, loops, false);
     }
 
     /** As {@link #forCalls}, with an event loop of its own: a beacon must wait neither behind a snapshot nor behind clients' requests. */
     public static Connector forMesh(Executor executor, Optional<SslContext> tls, ThreadFactory threads) {
-        return new NettyConnector(
-                executor, tls, new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory()));
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
+        return new NettyConnector(executor, tls, new Loops(loop, NioSocketChannel.class), true);
     }
 
     @Override
@@ -56,12 +69,13 @@ public final class NettyConnector implements Connector {
                 .executor(executor)
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS);
-        if (meshLoop == null) {
-            builder.maxInboundMessageSize(FRAME_BYTES_MAX);
+        if (loops != null) {
+            builder.eventLoopGroup(loops.group()).channelType(loops.sockets());
+        }
+        if (mesh) {
+            builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, MESH_CONNECT_TIMEOUT_MS);
         } else {
-            builder.eventLoopGroup(meshLoop)
-                    .channelType(NioSocketChannel.class)
-                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, MESH_CONNECT_TIMEOUT_MS);
+            builder.maxInboundMessageSize(FRAME_BYTES_MAX);
         }
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
         return builder.build();
@@ -74,8 +88,8 @@ public final class NettyConnector implements Connector {
 
     @Override
     public void close() {
-        if (meshLoop != null) {
-            var unused = meshLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        if (mesh && loops != null) {
+            var unused = loops.group().shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
     }
 }

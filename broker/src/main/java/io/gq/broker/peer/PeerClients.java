@@ -69,10 +69,15 @@ public final class PeerClients implements AutoCloseable {
 
     /** Returns clients with connections of their own, for calls so numerous that they could delay heartbeats. They close with these. */
     public PeerClients separate() {
+        return separate(connector);
+    }
+
+    /** As {@link #separate()}, through another connector, which they do not close. */
+    public PeerClients separate(Connector other) {
         if (readOnly) {
             return this;
         }
-        PeerClients sibling = new PeerClients(peers, nanoClock, connector);
+        PeerClients sibling = new PeerClients(peers, nanoClock, other);
         siblings.add(sibling);
         return sibling;
     }

@@ -40,7 +40,9 @@ public final class NodeTransactions {
                 state.images(),
                 state.leaders(),
                 new LocalTransactionPeer(node.router(), shards, node.requestTimeout()),
-                node.clients().separate(),
+                node.clients()
+                        .separate(runtime.network()
+                                .peersInRounds(runtime.threads().rounds())),
                 producerIds,
                 state.clock(),
                 state.pauseGate(),

@@ -23,6 +23,11 @@ final class FakeShardReplica implements ShardReplica {
     private long endOffset;
     private boolean unreadable;
     private boolean isolated;
+    private long cachedFromOffset = Long.MAX_VALUE;
+
+    void cacheFrom(long offset) {
+        cachedFromOffset = offset;
+    }
 
     void changeTerm(long leaderTerm) {
         term = leaderTerm;
@@ -61,6 +66,11 @@ final class FakeShardReplica implements ShardReplica {
     public Runnable onHighWatermark(LongConsumer listener) {
         commitListener = listener;
         return () -> commitListener = offset -> {};
+    }
+
+    @Override
+    public boolean readsFromMemory(long offset) {
+        return offset >= cachedFromOffset;
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A shard with its real log reader and coordinator. The test decides when committed records are read. */
@@ -36,7 +37,9 @@ class ShardTest {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final Queue<Runnable> reads = new ArrayDeque<>();
     private final FakeShardReplica replica = new FakeShardReplica();
-    private final PartitionLog log = new PartitionLog(replica, reads::add, scheduler.clock(), Duration.ofSeconds(1));
+    private final Queue<Runnable> rounds = new ArrayDeque<>();
+    private final PartitionLog log =
+            new PartitionLog(replica, rounds::add, reads::add, scheduler.clock(), Duration.ofSeconds(1));
     private final GroupCoordinator coordinator = new GroupCoordinator(
             log,
             () -> new ImageCatalog(ClusterImage.EMPTY),
@@ -58,6 +61,24 @@ class ShardTest {
 
         read();
         assertThat(groups()).containsExactly("billing");
+    }
+
+    @Test
+    void shouldReadAFewRecentRecordsInTheRoundAndOthersInThePool() {
+        lead();
+        replica.cacheFrom(1);
+        replicate(commitOf("on-disk"));
+        assertThat(rounds).isEmpty();
+        read();
+
+        replicate(commitOf("recent"));
+        assertThat(reads).isEmpty();
+        rounds.remove().run();
+        assertThat(groups()).containsExactlyInAnyOrder("on-disk", "recent");
+
+        replicate(Stream.generate(() -> commitOf("many")).limit(100).toArray(CoordinatorCommand.Builder[]::new));
+        assertThat(rounds).isEmpty();
+        assertThat(reads).hasSize(1);
     }
 
     @Test

@@ -37,7 +37,8 @@ final class BulkWriter {
 
     BulkWriter(Cluster cluster) {
         this.cluster = cluster;
-        append = cluster.defineWrite("records.append-all", Append.class, new TypeReference<>() {}, this::localAppend);
+        append = cluster.defineAppendPart(
+                "records.append-all", Append.class, new TypeReference<>() {}, this::localAppend);
     }
 
     /** Returns the indexes of the records that deduplication already knew. Writes nothing if one of the records is too large, has an invalid header or lacks a required key. */

@@ -21,6 +21,7 @@ import java.util.random.RandomGenerator;
  * @param producedBytes counts a batch that was written over HTTP
  * @param headerCheck throws what a leader would reject the broker headers of a batch with
  * @param workers a bounded pool
+ * @param rounds runs a short step in the calling event loop's round
  * @param random cryptographically strong, because it generates passwords, and thread-safe
  */
 public record Backend(
@@ -34,6 +35,7 @@ public record Backend(
         Consumer<ByteBuffer> headerCheck,
         Peers peers,
         Executor workers,
+        Executor rounds,
         Scheduler scheduler,
         InstantSource clock,
         LongSupplier nanoTime,

@@ -54,6 +54,7 @@ public final class Cluster {
     private final boolean dryRun;
     private final Map<String, Call<?, ?>> calls = new ConcurrentHashMap<>();
     private final Set<String> appends = ConcurrentHashMap.newKeySet();
+    private final Set<String> continuedInRound = ConcurrentHashMap.newKeySet();
     private final WriteAdmission forwardedAppends;
 
     public Cluster(Backend backend) {
@@ -107,6 +108,16 @@ public final class Cluster {
             TypeReference<R> result,
             BiFunction<Principal, Q, CompletableFuture<R>> function) {
         appends.add(name);
+        return defineAppendPart(name, argument, result, function);
+    }
+
+    /** Defines one of the appends of a request. What follows a local one runs in a round, so it must be short and never wait. */
+    public <Q, R> Call<Q, R> defineAppendPart(
+            String name,
+            Class<Q> argument,
+            TypeReference<R> result,
+            BiFunction<Principal, Q, CompletableFuture<R>> function) {
+        continuedInRound.add(name);
         return defineWrite(name, argument, result, function);
     }
 
@@ -162,7 +173,10 @@ public final class Cluster {
     public <Q, R> CompletableFuture<R> at(
             NodeId node, Principal principal, Call<Q, R> call, Q argument, Duration wait) {
         if (node.equals(self())) {
-            return onWorker(Async.attempt(() -> call.function().apply(principal, argument)));
+            CompletableFuture<R> result = Async.attempt(() -> call.function().apply(principal, argument));
+            return continuedInRound.contains(call.name())
+                    ? result.whenCompleteAsync((done, failure) -> {}, backend.rounds())
+                    : onWorker(result);
         }
         if (dryRun && !call.readOnly()) {
             return failedFuture(DryRun.passed());

@@ -54,6 +54,29 @@ public final class WriteAdmission {
         return result;
     }
 
+    /** As {@link #run}, but starts the write on {@code shortcut} if no other one is waiting to start. */
+    public <T> CompletableFuture<T> runSmall(
+            Executor shortcut, BooleanSupplier abandoned, Supplier<CompletableFuture<T>> write) {
+        if (!takeOnlyTurn()) {
+            return run(abandoned, write);
+        }
+        CompletableFuture<Void> admitted = new CompletableFuture<>();
+        CompletableFuture<T> result = admitted.thenCompose(none -> write.get());
+        shortcut.execute(() -> {
+            admitted.complete(null);
+            if (continues()) {
+                schedule();
+            }
+        });
+        return result;
+    }
+
+    private synchronized boolean takeOnlyTurn() {
+        boolean idle = turns == 0;
+        turns += idle ? 1 : 0;
+        return idle;
+    }
+
     /** Whether the backlog is both long and old. A caller that then rejects a write by itself saves most of its cost. */
     public synchronized boolean isFull() {
         return waiting.size() >= FULL_BACKLOG && hasWaited(waiting.getFirst(), BACKLOG, nanoTime.getAsLong());

@@ -104,6 +104,7 @@ class DryRunInstanceTest {
                 null,
                 new OtherBroker(),
                 Runnable::run,
+                Runnable::run,
                 null,
                 null,
                 null,

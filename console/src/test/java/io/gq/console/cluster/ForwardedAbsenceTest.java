@@ -56,6 +56,20 @@ final class ForwardedAbsenceTest {
         Services services = new Services(
                 null, null, null, null, metadata, null, null, null, null, null, null, null, null, null, null, null);
         return new Backend(
-                services, null, null, null, null, null, null, null, null, Runnable::run, null, null, null, null);
+                services,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                Runnable::run,
+                Runnable::run,
+                null,
+                null,
+                null,
+                null);
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,25 @@ final class WriteAdmissionTest {
 
         assertThat(writes).allMatch(CompletableFuture::join);
         assertThat(started).hasSize(1_000).isSorted();
+    }
+
+    @Test
+    void shouldGiveTheShortcutToOneSmallWriteAtATime() {
+        Queue<Runnable> shortcut = new ArrayDeque<>();
+        IntFunction<CompletableFuture<Boolean>> small =
+                number -> admission.runSmall(shortcut::add, () -> false, () -> completedFuture(started.add(number)));
+
+        List<CompletableFuture<Boolean>> writes = List.of(small.apply(1), small.apply(2));
+        assertThat(shortcut).hasSize(1);
+        shortcut.remove().run();
+        assertThat(started).containsExactly(1);
+        work();
+        assertThat(writes).allMatch(CompletableFuture::join);
+
+        var unused = small.apply(3);
+        shortcut.remove().run();
+        assertThat(started).containsExactly(1, 2, 3);
+        assertThat(workers).isEmpty();
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Files whose syncs pass a gate, and whose changes are tracked while they are outstanding. */
 public final class GatedFiles implements StorageFiles {
@@ -11,6 +12,7 @@ public final class GatedFiles implements StorageFiles {
     private final StorageFiles files;
     private final SyncGate gate;
     private final DiskCalls calls;
+    private final Predicate<Path> exempt;
 
     /** For a caller that does not watch the outstanding calls. */
     public GatedFiles(StorageFiles files, SyncGate gate) {
@@ -18,16 +20,22 @@ public final class GatedFiles implements StorageFiles {
     }
 
     public GatedFiles(StorageFiles files, SyncGate gate, DiskCalls calls) {
+        this(files, gate, calls, path -> false);
+    }
+
+    /** @param exempt selects the files and directories whose syncs do not wait at the gate */
+    public GatedFiles(StorageFiles files, SyncGate gate, DiskCalls calls, Predicate<Path> exempt) {
         this.files = files;
         this.gate = gate;
         this.calls = calls;
+        this.exempt = exempt;
     }
 
     @Override
     public StorageFile open(Path path) throws IOException {
         Object call = calls.begin(); // it may create the file
         try {
-            return new GatedFile(files.open(path), gate, calls);
+            return new GatedFile(files.open(path), passage(path), calls);
         } finally {
             calls.end(call);
         }
@@ -40,7 +48,7 @@ public final class GatedFiles implements StorageFiles {
 
     @Override
     public StorageFile openMapped(Path path) throws IOException {
-        return new GatedFile(files.openMapped(path), gate, calls);
+        return new GatedFile(files.openMapped(path), passage(path), calls);
     }
 
     @Override
@@ -95,10 +103,18 @@ public final class GatedFiles implements StorageFiles {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        gate.pass(() -> calls.run(() -> files.syncDirectory(directory)));
+        passage(directory).pass(() -> calls.run(() -> files.syncDirectory(directory)));
     }
 
-    private record GatedFile(StorageFile file, SyncGate gate, DiskCalls calls) implements StorageFile {
+    private Passage passage(Path path) {
+        return exempt.test(path) ? gate::bypass : gate::pass;
+    }
+
+    private interface Passage {
+        void pass(SyncGate.Sync sync) throws IOException;
+    }
+
+    private record GatedFile(StorageFile file, Passage passage, DiskCalls calls) implements StorageFile {
         @Override
         public int read(ByteBuffer dst, long position) throws IOException {
             return file.read(dst, position);
@@ -111,7 +127,7 @@ public final class GatedFiles implements StorageFiles {
 
         @Override
         public void force() throws IOException {
-            gate.pass(() -> calls.run(file::force));
+            passage.pass(() -> calls.run(file::force));
         }
 
         @Override

@@ -50,6 +50,16 @@ public final class SyncGate {
         }
     }
 
+    /** Measures a sync that neither waits for a turn nor takes one. */
+    public void bypass(Sync sync) throws IOException {
+        long startNanos = nanoClock.getAsLong();
+        try {
+            sync.run();
+        } finally {
+            durations.accept(nanoClock.getAsLong() - startNanos);
+        }
+    }
+
     /** Waits for a turn, whatever interrupts; {@link #leave} must follow with the returned time. */
     public long enter() {
         free.acquireUninterruptibly();

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -15,9 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class GatedFilesTest {
 
-    private final SyncGate gate = new SyncGate(1, () -> 0, nanos -> {});
+    private final List<Long> measured = new CopyOnWriteArrayList<>();
+    private final SyncGate gate = new SyncGate(1, () -> 0, measured::add);
     private final DiskCalls calls = new DiskCalls(System::nanoTime);
-    private final StorageFiles files = new GatedFiles(new NioStorageFiles(), gate, calls);
+    private final StorageFiles files =
+            new GatedFiles(new NioStorageFiles(), gate, calls, path -> path.endsWith("exempt"));
 
     @TempDir
     Path directory;
@@ -42,6 +46,20 @@ class GatedFilesTest {
         gate.leave(0);
         files.syncDirectory(directory);
         assertThat(files.list(directory)).containsExactly(Path.of("f"));
+    }
+
+    @Test
+    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldSyncExemptFilesWhileTheGateIsTaken() throws Exception {
+        gate.enter();
+        Path exempt = directory.resolve("exempt");
+        files.createDirectory(exempt);
+        files.syncDirectory(exempt);
+        try (StorageFile file = files.open(exempt.resolve("exempt"))) {
+            file.force();
+        }
+
+        assertThat(measured).hasSize(2);
     }
 
     @Test

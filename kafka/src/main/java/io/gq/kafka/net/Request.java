@@ -107,13 +107,13 @@ record Request(
         return !(body instanceof ProduceRequestData produce && produce.acks() == 0);
     }
 
-    /** Whether it only fetches or appends uncompressed batches, which costs less than a hand-off to a worker thread. */
+    /** Whether it only fetches, ends a transaction or appends uncompressed batches, which costs less than a hand-off to a worker thread. */
     boolean runsInRound() {
         if (api.key() == ApiKeys.FETCH) {
             return true; // the service reads from disk in its own pool
         }
         if (!(body instanceof ProduceRequestData produce)) {
-            return false;
+            return api.key() == ApiKeys.END_TXN;
         }
         for (TopicProduceData topic : produce.topicData()) {
             for (PartitionProduceData partition : topic.partitionData()) {

@@ -41,6 +41,12 @@ public interface IoThreads {
     /** As {@link #inRound}, after the round's other steps have run and their output is flushed. */
     void afterRound(Runnable step);
 
+    /**
+     * Returns an executor that runs steps on the calling loop, whichever thread submits them later. It is {@link #inRound} if the caller is
+     * no loop, or the only one.
+     */
+    Executor callersRounds();
+
     /** Runs the steps of elections that wait for the disk, because no write-ahead log takes their votes. */
     Executor votes();
 

@@ -71,6 +71,14 @@ final class RoundLoop extends SingleThreadIoEventLoop {
         add(steps, step);
     }
 
+    /** As {@link #step}, from any thread. */
+    void submitStep(Runnable step) {
+        add(steps, step);
+        if (!equals(CURRENT.get())) {
+            wakeup(false);
+        }
+    }
+
     /** As {@link #step}, after the other steps of the round have run and their output is flushed. */
     void stepLast(Runnable step) {
         add(lastSteps, step);

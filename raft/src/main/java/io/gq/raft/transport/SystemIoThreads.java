@@ -8,6 +8,7 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -94,6 +95,16 @@ public final class SystemIoThreads implements IoThreads, AutoCloseable {
         return Sockets.server();
     }
 
+    /** The kind of connection that works with the {@link #loops} and with {@link #newPlainLoops}. */
+    public Class<? extends SocketChannel> clientChannelType() {
+        return Sockets.client();
+    }
+
+    /** Returns event loops that run no rounds. The caller must shut them down. */
+    public static EventLoopGroup newPlainLoops(int count, ThreadFactory threads) {
+        return new MultiThreadIoEventLoopGroup(count, threads, Sockets.handlers());
+    }
+
     @Override
     public EventLoop loop(int lane) {
         return lanes.get(lane);
@@ -109,6 +120,12 @@ public final class SystemIoThreads implements IoThreads, AutoCloseable {
         }
     }
 
+    /** As {@link #inRound}, but a caller that is no loop passes the step to one. */
+    public void onLoop(Runnable step) {
+        RoundLoop loop = RoundLoop.current();
+        (loop == null ? (RoundLoop) loops.next() : loop).submitStep(step);
+    }
+
     @Override
     public void afterRound(Runnable step) {
         RoundLoop loop = RoundLoop.current();
@@ -117,6 +134,12 @@ public final class SystemIoThreads implements IoThreads, AutoCloseable {
         } else {
             loop.stepLast(step);
         }
+    }
+
+    @Override
+    public Executor callersRounds() {
+        RoundLoop loop = RoundLoop.current();
+        return loop == null || lanes.size() == 1 ? this::inRound : loop::submitStep;
     }
 
     @Override

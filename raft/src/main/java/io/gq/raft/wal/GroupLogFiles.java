@@ -120,6 +120,10 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         return wal.isJournaling();
     }
 
+    JournalLimit newJournalLimit() {
+        return wal.newJournalLimit();
+    }
+
     /**
      * Starts a new group in an empty directory, without waiting for the disk. Its files are written at the next {@link #sync}, and it is
      * {@linkplain GroupCreations registered} then. Must be the first call.

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,9 +51,10 @@ public final class LogWriter {
 
     /**
      * @param rounds runs steps that do not wait
-     * @param pool runs those that do
+     * @param callersRounds returns an executor that continues such a step on the calling thread's event loop
+     * @param pool runs steps that wait
      */
-    public record Threads(Executor rounds, Executor pool, Scheduler scheduler) {}
+    public record Threads(Executor rounds, Supplier<Executor> callersRounds, Executor pool, Scheduler scheduler) {}
 
     /** Work other than an append. It starts when all earlier entries are flushed. */
     public interface Operation {
@@ -79,9 +81,6 @@ public final class LogWriter {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
     private static final int BATCH_ENTRIES_MAX = 1024;
 
-    /** Beyond this, writing payloads twice costs more than a sync of their own. */
-    private static final int JOURNALED_BYTES_MAX = 128 << 10;
-
     private static final CompletableFuture<Boolean> FLUSHED = CompletableFuture.completedFuture(true);
     private static final Duration BACKGROUND_SYNC_DELAY = Duration.ofMillis(200);
 
@@ -100,6 +99,7 @@ public final class LogWriter {
 
     private final List<Append> batch = new ArrayList<>();
     private final List<FileWrite> journaled = new ArrayList<>();
+    private final JournalLimit journalLimit;
 
     /** Null until the batch is written. */
     private @Nullable CompletableFuture<Boolean> logged;
@@ -112,6 +112,7 @@ public final class LogWriter {
         this.synced = synced;
         this.listener = listener;
         this.threads = threads;
+        this.journalLimit = files.newJournalLimit();
     }
 
     public long flushIndex() {
@@ -194,8 +195,8 @@ public final class LogWriter {
                 return;
             }
             if (progress == Progress.AWAITS_LOG) {
-                CompletableFuture<?> unused =
-                        Objects.requireNonNull(logged).thenRunAsync(this::shortStep, threads.rounds());
+                CompletableFuture<?> unused = Objects.requireNonNull(logged)
+                        .thenRunAsync(this::shortStep, threads.callersRounds().get());
                 return;
             }
             if (progress == Progress.NEEDS_POOL) {
@@ -294,10 +295,16 @@ public final class LogWriter {
 
     /** Returns false if that has to wait for the disk, and may not. */
     private boolean storePayloads(boolean mayWait) throws IOException {
-        List<FileWrite> writes = isJournaling() ? listener.journalPayloads(JOURNALED_BYTES_MAX) : null;
+        List<FileWrite> writes = isJournaling() ? listener.journalPayloads(journalLimit.bytesMax()) : null;
         if (writes != null) {
+            long bytes = 0;
+            for (FileWrite write : writes) {
+                bytes += write.bytes().remaining();
+            }
+            journalLimit.record(bytes);
             journaled.addAll(writes);
         } else if (mayWait) {
+            journalLimit.record(Long.MAX_VALUE);
             await(listener.flushPayloads(lastIndex()));
         } else {
             return false;

@@ -42,6 +42,7 @@ final class WalFile {
 
     private static final int MAGIC = 0x47515731;
     private static final int HEADER_BYTES = 3 * Integer.BYTES;
+    private static final int FILLER_PIECE_BYTES = 16 << 10;
     private static final Pattern NAME = Pattern.compile("([0-9]{18})-([0-9a-f]{16})\\.wal");
 
     private final StorageFiles files;
@@ -138,11 +139,22 @@ final class WalFile {
         block.put(added);
         int checksum = checksum(endPosition, block.slice(HEADER_BYTES, length));
         block.rewind().putInt(MAGIC).putInt(length).putInt(checksum).rewind();
-        file.write(block, endPosition);
+        write(file, block, size);
         file.force();
         endPosition += size;
         hasBlocks = true;
         return preallocated;
+    }
+
+    /** Linux caches a large write in pages of up to that size, and charges a whole page to the process whenever a block changes part of it. */
+    private void write(StorageFile open, ByteBuffer blockAndFiller, int blockBytes) throws IOException {
+        int total = blockAndFiller.limit();
+        for (int from = 0; from < total; ) {
+            int to = Math.max(from, blockBytes);
+            to = Math.min(total, to + FILLER_PIECE_BYTES - (int) ((endPosition + to) % FILLER_PIECE_BYTES));
+            open.write(blockAndFiller.limit(to).position(from), endPosition + from);
+            from = to;
+        }
     }
 
     Content read() throws IOException {

@@ -51,7 +51,8 @@ public final class WriteAheadLog implements AutoCloseable {
      * @param features decide which records are written, so that every version that can open the data directory can replay them
      * @param fileBytes the size at which a new file is started
      * @param fastWriter runs the writes and syncs that groups wait for, while the disk is fast
-     * @param slowWriter runs them otherwise
+     * @param backlogWriter runs those of records that were queued during a sync, while the disk is fast
+     * @param slowWriter runs all of them otherwise
      * @param background syncs groups and deletes files
      */
     public record Setup(
@@ -66,6 +67,7 @@ public final class WriteAheadLog implements AutoCloseable {
             LongSupplier nanoClock,
             Scheduler scheduler,
             Executor fastWriter,
+            Executor backlogWriter,
             Executor slowWriter,
             Executor background) {}
 
@@ -204,6 +206,10 @@ public final class WriteAheadLog implements AutoCloseable {
         return setup.features().has(Feature.JOURNALED_PAYLOADS);
     }
 
+    JournalLimit newJournalLimit() {
+        return new JournalLimit(setup.nanoClock(), speed::isSlow);
+    }
+
     public SyncedEnds ends() {
         return setup.ends();
     }
@@ -237,7 +243,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private void startWriting() {
         if (queue.claimWrite()) {
-            scheduleWrite();
+            scheduleWrite(setup.fastWriter());
         }
     }
 
@@ -267,9 +273,9 @@ public final class WriteAheadLog implements AutoCloseable {
                 setup.slowWriter());
     }
 
-    private void scheduleWrite() {
+    private void scheduleWrite(Executor fastWriter) {
         try {
-            (speed.isSlow() ? setup.slowWriter() : setup.fastWriter()).execute(this::writeQueued);
+            (speed.isSlow() ? setup.slowWriter() : fastWriter).execute(this::writeQueued);
         } catch (RejectedExecutionException e) {
             writeQueued(); // the process is stopping
         }
@@ -278,7 +284,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private void writeQueued() {
         writeBlock();
         if (queue.finishWrite()) {
-            scheduleWrite(); // behind the groups that are waiting to add their entries
+            scheduleWrite(setup.backlogWriter()); // behind the groups that are waiting to add their entries
         }
     }
 

@@ -301,6 +301,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
                 scheduler,
                 tasks::add,
                 tasks::add,
+                tasks::add,
                 tasks::add));
         RecoveredLog recovered = RecoveredLog.read(directory, ENTRY_BYTES_MAX, SyncedEnds.UNKNOWN_END, -1, true, disk);
         wal.ends()
@@ -314,7 +315,8 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
                 RaftStorageMetadata.getDefault(),
                 () -> {},
                 this::failed);
-        LogWriter writer = new LogWriter(files, true, this, new LogWriter.Threads(tasks::add, tasks::add, scheduler));
+        LogWriter writer = new LogWriter(
+                files, true, this, new LogWriter.Threads(tasks::add, () -> tasks::add, tasks::add, scheduler));
         log = new GroupLog(this, recovered, files, writer, FILE_BYTES, cache);
         log.open(checkpointIndex, configuration -> {});
     }

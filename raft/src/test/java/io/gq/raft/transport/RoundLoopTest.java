@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,6 +64,24 @@ final class RoundLoopTest {
     void shouldRunStepsOfOtherThreadsInThePool() {
         assertThat(threadOf(threads::inRound)).isEqualTo(POOL);
         assertThat(threadOf(threads::afterRound)).isEqualTo(POOL);
+    }
+
+    /** Retries for the same reason. */
+    @Test
+    void shouldReturnAStepToTheLoopThatAskedForIt() {
+        try (SystemIoThreads several = new SystemIoThreads(
+                4, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name))) {
+            await().untilAsserted(() -> {
+                CompletableFuture<Thread> asked = new CompletableFuture<>();
+                CompletableFuture<Thread> ran = new CompletableFuture<>();
+                several.loop(2).execute(() -> {
+                    asked.complete(Thread.currentThread());
+                    Executor home = several.callersRounds();
+                    several.loop(0).execute(() -> home.execute(() -> ran.complete(Thread.currentThread())));
+                });
+                assertThat(ran.get()).isSameAs(asked.get());
+            });
+        }
     }
 
     @Test

@@ -35,6 +35,8 @@ final class LogWriterTest implements LogWriter.Listener {
     private final List<Long> payloadFlushes = new ArrayList<>();
     private int featureLevel = Feature.JOURNALED_PAYLOADS.level();
     private boolean payloadsNeedDisk;
+    private int payloadBytes = 100;
+    private Queue<Runnable> callersRound = round;
     private GroupLogFiles files;
     private LogWriter writer;
 
@@ -107,6 +109,34 @@ final class LogWriterTest implements LogWriter.Listener {
     }
 
     @Test
+    void shouldSyncThePayloadsOfAStreamOfLargeBatchesInsteadOfJournalingThem() throws IOException {
+        open();
+        payloadBytes = 40 << 10;
+        long firstSynced = 2 + JournalLimit.STREAM_BATCHES_MIN;
+
+        for (long index = 2; index < firstSynced + 2; index++) {
+            append(index, index + 1);
+            runAll();
+        }
+
+        assertThat(payloadFlushes).containsExactly(firstSynced, firstSynced + 1);
+        assertThat(writer.flushIndex()).isEqualTo(firstSynced + 1);
+    }
+
+    @Test
+    void shouldContinueOnTheLoopThatWroteTheBatch() throws IOException {
+        open();
+        callersRound = new ArrayDeque<>();
+
+        append(2, 3);
+        runAll();
+        assertThat(writer.flushIndex()).isEqualTo(1);
+
+        run(callersRound);
+        assertThat(writer.flushIndex()).isEqualTo(2);
+    }
+
+    @Test
     void shouldLeaveTheRoundToSyncItsOwnFilesIfTheWriteAheadLogFails() throws IOException {
         open();
         disk.failForce(1);
@@ -133,6 +163,7 @@ final class LogWriterTest implements LogWriter.Listener {
                 () -> 0,
                 scheduler,
                 round::add,
+                round::add,
                 pool::add,
                 pool::add));
         disk.createDirectories(GROUP);
@@ -145,7 +176,8 @@ final class LogWriterTest implements LogWriter.Listener {
                 () -> {},
                 this::failed);
         files.startSegment(0);
-        writer = new LogWriter(files, true, this, new LogWriter.Threads(round::add, pool::add, scheduler));
+        writer = new LogWriter(
+                files, true, this, new LogWriter.Threads(round::add, () -> callersRound::add, pool::add, scheduler));
         for (long index = 0; index < 2; index++) {
             append(index, index + 1);
             runAll();
@@ -180,7 +212,9 @@ final class LogWriterTest implements LogWriter.Listener {
 
     @Override
     public @Nullable List<FileWrite> journalPayloads(int bytesMax) {
-        return payloadsNeedDisk ? null : List.of(new FileWrite("0.log", 0, ByteBuffer.allocate(100)));
+        return payloadsNeedDisk || payloadBytes > bytesMax
+                ? null
+                : List.of(new FileWrite("0.log", 0, ByteBuffer.allocate(payloadBytes)));
     }
 
     @Override

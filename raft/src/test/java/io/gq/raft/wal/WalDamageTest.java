@@ -55,6 +55,7 @@ final class WalDamageTest {
                 scheduler,
                 tasks::add,
                 tasks::add,
+                tasks::add,
                 tasks::add));
     }
 

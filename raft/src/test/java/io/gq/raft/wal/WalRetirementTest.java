@@ -61,6 +61,7 @@ final class WalRetirementTest {
                 scheduler,
                 tasks::add,
                 tasks::add,
+                tasks::add,
                 task -> {
                     backgroundTasks++;
                     tasks.add(task);

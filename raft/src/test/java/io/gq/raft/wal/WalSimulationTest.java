@@ -65,6 +65,7 @@ final class WalSimulationTest {
                     new ManualScheduler(),
                     tasks::add,
                     tasks::add,
+                    tasks::add,
                     tasks::add));
         }
 

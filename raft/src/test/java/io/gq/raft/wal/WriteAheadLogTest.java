@@ -38,6 +38,7 @@ final class WriteAheadLogTest {
     private long nanos;
     private long clockStepNanos;
     private int slowWrites;
+    private int backlogWrites;
 
     private WriteAheadLog open(long fileBytes) throws IOException {
         return WriteAheadLog.open(new WriteAheadLog.Setup(
@@ -52,6 +53,10 @@ final class WriteAheadLogTest {
                 () -> nanos += clockStepNanos,
                 scheduler,
                 tasks::add,
+                task -> {
+                    backlogWrites++;
+                    tasks.add(task);
+                },
                 task -> {
                     slowWrites++;
                     tasks.add(task);
@@ -138,6 +143,22 @@ final class WriteAheadLogTest {
             runTasks();
         }
         return slowWrites;
+    }
+
+    @Test
+    void shouldPassOnlyRecordsThatArrivedDuringASyncToTheBacklogWriter() throws IOException {
+        WriteAheadLog wal = open(1 << 20);
+        CompletableFuture<Boolean> alone = wal.append(List.of(record(GROUP)), SYNCS);
+        runTasks();
+        assertThat(alone).isCompletedWithValue(true);
+        assertThat(backlogWrites).isZero();
+
+        CompletableFuture<Boolean> during = wal.append(List.of(record(GROUP)), SYNCS)
+                .thenCompose(first -> wal.append(List.of(record(GROUP)), SYNCS));
+        runTasks();
+
+        assertThat(during).isCompletedWithValue(true);
+        assertThat(backlogWrites).isOne();
     }
 
     @Test

@@ -57,6 +57,7 @@ final class Matrix {
         return List.of(
                 once(
                         "links-disks",
+                        Set.of(),
                         "partition",
                         "partition-one-way",
                         "isolate-leader",
@@ -71,6 +72,7 @@ final class Matrix {
                         "power-loss"),
                 once(
                         "processes-files",
+                        Set.of(RunOption.FOUR_LOOPS),
                         "kill",
                         "pause",
                         "pause-all",
@@ -99,6 +101,8 @@ final class Matrix {
         cells.add(pair(seconds, "disk-full", "kill"));
         cells.add(pair(seconds, "topic-churn", "partition"));
         cells.add(new Cell("all", RunOption.faults(Set.of()), 2 * seconds));
+        Set<RunOption> fourLoops = Set.of(RunOption.FOUR_LOOPS);
+        cells.add(new Cell("four-loops", RunOption.faults(fourLoops), fourLoops, 2 * seconds));
         cells.add(with("secure", seconds, "secure,checkpoints,backup,lean", "fsync-error,disk-full,kill,pause,wipe"));
         cells.add(with(
                 "five-brokers", seconds, "five-brokers,checkpoints,lean", "controller-quorum,partition-quorum,kill"));
@@ -129,8 +133,8 @@ final class Matrix {
         return new Cell(name, kinds, RunOption.of(List.of(options.split(","))), seconds);
     }
 
-    private static Cell once(String name, String... labels) {
-        return new Cell(name, Arrays.stream(labels).map(FaultKind::of).toList(), 0);
+    private static Cell once(String name, Set<RunOption> options, String... labels) {
+        return new Cell(name, Arrays.stream(labels).map(FaultKind::of).toList(), options, 0);
     }
 
     private static Cell pair(int seconds, String first, String second) {

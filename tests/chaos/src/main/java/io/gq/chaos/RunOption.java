@@ -14,6 +14,7 @@ enum RunOption {
     SETTINGS("settings of a topic and the brokers change all the time"),
     CHECKPOINTS("the controller takes a checkpoint every 100 entries; includes settings"),
     FIVE_BROKERS("five brokers, of which three are the controller's voters"),
+    FOUR_LOOPS("each broker has four event loops, as on a machine with eight cores"),
     IDLE("the load stops before each fault, until the partitions' logs no longer grow"),
     ROUTES("a route copies records to two topics, and is paused, resumed and altered"),
     HALF_MESSAGES("half messages are committed, rolled back or left to the checks"),

@@ -156,6 +156,9 @@ final class Testbed implements AutoCloseable {
             if (plan.has(RunOption.CHECKPOINTS)) {
                 ControllerCheckpoints.configure(builder);
             }
+            if (plan.has(RunOption.FOUR_LOOPS)) {
+                builder.set("server.event_loops", "4");
+            }
             if (plan.has(RunOption.TIERED)) {
                 TieredStore.configure(builder, plan);
             }

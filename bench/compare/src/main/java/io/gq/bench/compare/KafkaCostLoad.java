@@ -22,6 +22,7 @@ public final class KafkaCostLoad {
     private static final long FILL_BYTES = 256 << 20;
     private static final int IN_FLIGHT_BYTES = 8 << 20;
     private static final int TRANSACTION_PARTITIONS = 3;
+    private static final int ACTIVE_PARTITIONS_MAX = 30;
     private static final Duration POLL = Duration.ofSeconds(1);
 
     private final String bootstrap;
@@ -81,7 +82,7 @@ public final class KafkaCostLoad {
         }
     }
 
-    /** One consumer reads all partitions, while each record goes to a random one. */
+    /** One consumer reads all partitions, of which only the first few receive records. */
     private void tail() {
         Thread reader = new Thread(() -> {
             try (var consumer = consumer()) {
@@ -95,9 +96,10 @@ public final class KafkaCostLoad {
             System.exit(1);
         });
         reader.start();
+        int active = Math.min(partitions, ACTIVE_PARTITIONS_MAX);
         try (var producer = producer(Map.of("linger.ms", 0))) {
             paced(() -> {
-                var unused = producer.send(new ProducerRecord<>(topic, random.nextInt(partitions), null, value));
+                var unused = producer.send(new ProducerRecord<>(topic, random.nextInt(active), null, value));
             });
         }
     }

@@ -50,7 +50,7 @@ public final class PooledLog {
                 setup.files(),
                 setup.synced(),
                 events,
-                new LogWriter.Threads(threads::inRound, threads.logWrites(), scheduler));
+                new LogWriter.Threads(threads::inRound, threads::callersRounds, threads.logWrites(), scheduler));
         try {
             ((GroupStorage) server.getRaftStorage()).storeVotesIn(setup.files());
             GroupLog log =

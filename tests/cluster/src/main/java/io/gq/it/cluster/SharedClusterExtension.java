@@ -51,6 +51,8 @@ final class SharedClusterExtension implements BeforeEachCallback, ParameterResol
                 // all.
                 present = ClusterFixture.named(name)
                         .set("balance.delay", "2s")
+                        // As on a server with eight cores. The other profiles cover a single loop on small machines.
+                        .set("server.event_loops", profile == Profile.PROCESSES ? "4" : "0")
                         .profile(profile)
                         .kafka()
                         .start();

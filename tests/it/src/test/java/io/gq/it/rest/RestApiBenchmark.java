@@ -116,6 +116,7 @@ class RestApiBenchmark {
                             System::nanoTime,
                             new SecureRandom(),
                             workers,
+                            workers,
                             new ByteBudget(128 << 20)));
             Api api = new Api(listener.port());
             api.get("/topics?limit=1");
@@ -195,6 +196,7 @@ class RestApiBenchmark {
                 null,
                 null,
                 new ForwardingClient(NODE, images, NODE::equals, null, 1),
+                workers,
                 workers,
                 null,
                 InstantSource.system(),

@@ -86,6 +86,17 @@ public final class SimulatedIoThreads implements IoThreads {
         step(step, true);
     }
 
+    @Override
+    public Executor callersRounds() {
+        for (int lane = 0; lane < rounds.size() && rounds.size() > 1; lane++) {
+            if (rounds.get(lane).isRunByCaller()) {
+                EventLoop home = loops.get(lane);
+                return step -> home.execute(() -> inRound(step));
+            }
+        }
+        return this::inRound;
+    }
+
     private void step(Runnable step, boolean last) {
         for (Rounds loop : rounds) {
             if (loop.isRunByCaller()) {
