@@ -1,6 +1,5 @@
 package io.gq.broker.host;
 
-import io.gq.partition.machine.LeadershipListener;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -8,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Long polls of one partition that wait for its high watermark to move. Calling is on the apply thread: waiters must only hand over. Safe
  * for use by many threads.
  */
-public final class CommitWaiters implements LeadershipListener {
+public final class CommitWaiters {
 
     private final Set<Runnable> waiters = ConcurrentHashMap.newKeySet();
 
@@ -21,16 +20,7 @@ public final class CommitWaiters implements LeadershipListener {
         waiters.remove(waiter);
     }
 
-    /** A watch of an idle partition must learn that its reader should turn to another broker. */
-    @Override
-    public void leadershipChanged() {
-        wake();
-    }
-
-    @Override
-    public void applied() {}
-
-    /** The high watermark moved, or the replica is closing. */
+    /** The high watermark moved, the leadership changed, or the replica is closing. */
     public void wake() {
         waiters.forEach(Runnable::run);
     }

@@ -73,6 +73,7 @@ public final class LedPartitions {
 
             @Override
             public void leadershipChanged() {
+                replica.waiters().wake(); // the reader of an idle partition may have to turn to another broker
                 if (leadsOrLed()) {
                     changed.add(replica.id());
                 }

@@ -156,7 +156,6 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
         PartitionStateMachine machine = (PartitionStateMachine) group.machine();
         CommitWaiters waiters = new CommitWaiters();
         machine.onHighWatermark(highWatermark -> waiters.wake());
-        machine.onLeadership(waiters);
         PartitionAppender appender =
                 new PartitionAppender(machine, group, settings.appender(), clock, factory.metrics());
         LeaderContext leader = new LeaderContext(machine, group, clock);

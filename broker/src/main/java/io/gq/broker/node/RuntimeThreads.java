@@ -3,7 +3,6 @@ package io.gq.broker.node;
 import io.gq.core.time.Scheduler;
 import io.gq.core.time.Waits;
 import io.gq.raft.transport.SystemIoThreads;
-import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
@@ -24,7 +23,6 @@ public final class RuntimeThreads implements NodeThreads {
 
     private static final Logger LOG = LoggerFactory.getLogger(RuntimeThreads.class);
     private static final long CLOSE_WAIT_S = 5;
-    private static final int PEER_IO_THREADS = 4;
     private static final int DELETING = 32;
     private static final int PASSWORDS_QUEUED_MAX = 64;
     /** Also bounds the memory of dead-letter work, since each thread holds one page of letters. */
@@ -56,7 +54,6 @@ public final class RuntimeThreads implements NodeThreads {
     private final ExecutorService audit;
     private final ExecutorService passwords;
     private final SystemIoThreads raftIo;
-    private final EventLoopGroup peerIo;
     private final RunQueueDelay loopDelay = new RunQueueDelay();
     private volatile boolean ready;
 
@@ -87,7 +84,6 @@ public final class RuntimeThreads implements NodeThreads {
         serving = Executors.newFixedThreadPool(callThreads, prompt("gq-serving"));
         raftIo = new SystemIoThreads(eventLoops, RuntimeThreads::prompt, RuntimeThreads::named);
         raftIo.runOnEachLoop(loopDelay::addCurrentThread);
-        peerIo = SystemIoThreads.newPlainLoops(PEER_IO_THREADS, named("gq-peer-io"));
         calls = Executors.newCachedThreadPool(named("gq-calls"));
         transfers = Executors.newCachedThreadPool(patient("gq-transfers"));
         candidates = idling(CANDIDATE_THREADS, prompt("gq-candidates"));
@@ -248,11 +244,6 @@ public final class RuntimeThreads implements NodeThreads {
         return raftIo;
     }
 
-    /** Moves the calls to other brokers, which include copies of whole replicas. */
-    EventLoopGroup peerIo() {
-        return peerIo;
-    }
-
     @Override
     public Executor rounds() {
         return raftIo::inRound;
@@ -301,7 +292,6 @@ public final class RuntimeThreads implements NodeThreads {
     @Override
     public void close() {
         raftIo.close();
-        var unused = peerIo.shutdownGracefully(0, CLOSE_WAIT_S, TimeUnit.SECONDS);
         // Dead-letter work can be repeated, so the stop does not wait for the brokers that it has called.
         letters.shutdown();
         letterScans.shutdown();

@@ -41,7 +41,7 @@ record TcpNetwork(BrokerConfig config, Certificates certificates, RuntimeThreads
 
     @Override
     public Connector peers(Executor callbacks) {
-        return peers(callbacks, threads.peerIo());
+        return peers(callbacks, threads.raftIo().callLoops());
     }
 
     @Override

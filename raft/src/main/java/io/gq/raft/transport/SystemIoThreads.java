@@ -25,11 +25,13 @@ import java.util.function.Function;
 public final class SystemIoThreads implements IoThreads, AutoCloseable {
 
     private static final int NAME_THREADS = 2;
+    private static final int CALL_LOOPS = 4;
     private static final long IDLE_S = 30;
     private static final long CLOSE_WAIT_S = 5;
 
     private final List<EventLoop> lanes = new ArrayList<>();
     private final EventLoopGroup loops;
+    private final EventLoopGroup callLoops;
     private final ThreadPoolExecutor votes;
     private final ThreadPoolExecutor waiting;
     private final ThreadPoolExecutor notices;
@@ -51,6 +53,7 @@ public final class SystemIoThreads implements IoThreads, AutoCloseable {
         this.groups = new GroupPool(2 * lanes, prompt.apply("gq-raft-groups"));
         this.loops = roundLoops(lanes, prompt.apply("gq-raft-io"), prompt.apply("gq-raft-standby"), groups);
         loops.forEach(loop -> this.lanes.add((EventLoop) loop));
+        this.callLoops = new MultiThreadIoEventLoopGroup(CALL_LOOPS, named.apply("gq-peer-io"), Sockets.handlers());
         this.votes = pool(VOTE_THREADS, prompt.apply("gq-raft-votes"));
         this.waiting = pool(WAITING_THREADS, prompt.apply("gq-raft-waiting"));
         this.notices = pool(NOTICE_THREADS, named.apply("gq-raft-notices"));
@@ -95,14 +98,14 @@ public final class SystemIoThreads implements IoThreads, AutoCloseable {
         return Sockets.server();
     }
 
-    /** The kind of connection that works with the {@link #loops} and with {@link #newPlainLoops}. */
+    /** The kind of connection that works with the {@link #loops} and with the {@link #callLoops}. */
     public Class<? extends SocketChannel> clientChannelType() {
         return Sockets.client();
     }
 
-    /** Returns event loops that run no rounds. The caller must shut them down. */
-    public static EventLoopGroup newPlainLoops(int count, ThreadFactory threads) {
-        return new MultiThreadIoEventLoopGroup(count, threads, Sockets.handlers());
+    /** For the calls to other brokers, which include copies of whole replicas. These loops run no rounds. */
+    public EventLoopGroup callLoops() {
+        return callLoops;
     }
 
     @Override
@@ -193,6 +196,7 @@ public final class SystemIoThreads implements IoThreads, AutoCloseable {
     /** Ends the threads; the servers were closed before. */
     @Override
     public void close() {
+        var unused = callLoops.shutdownGracefully(0, CLOSE_WAIT_S, TimeUnit.SECONDS);
         loops.shutdownGracefully(0, CLOSE_WAIT_S, TimeUnit.SECONDS)
                 .awaitUninterruptibly(CLOSE_WAIT_S, TimeUnit.SECONDS);
         List.of(votes, waiting, notices, catchUp, names).forEach(ThreadPoolExecutor::shutdown);

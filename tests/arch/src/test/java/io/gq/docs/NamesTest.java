@@ -43,6 +43,7 @@ class NamesTest {
 
     /** Names of Ratis, the JVM and the system. */
     private static final Set<String> FOREIGN = Set.of(
+            "ActiveProcessorCount",
             "BufferedWriteChannel",
             "DeleteObject",
             "GetObject",
