@@ -123,7 +123,8 @@ public final class Consumer implements AutoCloseable {
     /**
      * Commits all records returned so far, and blocks until the commit is durable.
      *
-     * @throws GqException MEMBER_FENCED if a partition has been reassigned, or an availability error such as NO_QUORUM
+     * @throws GqException MEMBER_FENCED if a partition has been reassigned, UNKNOWN_MEMBER if the session has expired, or an availability
+     *     error such as NO_QUORUM
      */
     public void commit() {
         subscription.joined().commit();

@@ -85,7 +85,11 @@ public final class GroupReaders implements AutoCloseable {
                     }
                 } catch (GqException e) {
                     transientErrors.add(name + ": " + e);
-                    boolean passes = e.retriable() || e.outcomeUnknown() || e.code() == ErrorCode.MEMBER_FENCED;
+                    // A fault can outlast the session, and the commit of a member that has expired is rejected.
+                    boolean passes = e.retriable()
+                            || e.outcomeUnknown()
+                            || e.code() == ErrorCode.MEMBER_FENCED
+                            || e.code() == ErrorCode.UNKNOWN_MEMBER;
                     if (!passes) {
                         errors.add(name + ": " + e);
                         return;
