@@ -52,6 +52,7 @@ public final class GroupCoordinator {
     private final Supplier<TopicCatalog> catalog;
     private final Features features;
     private final LongSupplier nanoTime;
+    private final ListeningClock listening;
     private final ShardWriter writer;
     private final Sessions sessions;
     private final Heartbeats heartbeats;
@@ -93,13 +94,14 @@ public final class GroupCoordinator {
         this.features = () -> catalog.get().features().level();
         this.nanoTime = nanoTime;
         this.writer = new ShardWriter(machine, log, features, this::logTimeMs, random, snapshotBytesMin);
-        this.sessions = new Sessions(nanoTime);
+        this.listening = new ListeningClock(nanoTime);
+        this.sessions = new Sessions(listening);
         this.handovers = new Handovers(metrics, nanoTime);
         this.heartbeats = new Heartbeats(machine, writer, sessions, scheduler);
         this.plans = new Plans(machine, writer, catalog, scheduler, () -> leading != null);
         this.classic = new ClassicGroups(machine, machine::timeMs, features, writer, sessions, scheduler, random);
-        this.consumers = new ConsumerHeartbeats(machine, writer, sessions, catalog, nanoTime);
-        this.shares = new ShareGroups(machine, catalog, nanoTime);
+        this.consumers = new ConsumerHeartbeats(machine, writer, sessions, catalog, listening);
+        this.shares = new ShareGroups(machine, catalog, listening);
         this.deletion = new OffsetDeletion(writer);
         this.transactions = new TransactionCoordinator(machine, writer, log, catalog, cluster, scheduler);
         this.transactionalOffsets =
@@ -190,6 +192,7 @@ public final class GroupCoordinator {
         if (leading == null) {
             return;
         }
+        listening.tick();
         shares.expireSessions();
         transactions.checkActive(logTimeMs());
         for (Sessions.Silent silent : sessions.expired()) {

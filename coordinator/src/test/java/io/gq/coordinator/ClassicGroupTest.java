@@ -110,6 +110,23 @@ class ClassicGroupTest {
     }
 
     @Test
+    void shouldNotCountItsOwnPauseAsTheSilenceOfAMember() {
+        SimulatedClassicMember first = member("a");
+        SimulatedClassicMember second = member("b");
+        shard.scheduler.advance(SOON);
+        int generation = first.generation();
+
+        shard.pause(SimulatedClassicMember.SESSION.multipliedBy(2));
+        shard.leader().removeSilent();
+        shard.scheduler.advance(SOON);
+        assertThat(first.generation()).isEqualTo(generation);
+
+        second.freeze();
+        shard.scheduler.advance(SimulatedClassicMember.SESSION.plus(SOON));
+        assertThat(first.reading).hasSize(SimulatedClassicMember.PARTITIONS);
+    }
+
+    @Test
     void shouldGoOnWithoutAMemberThatDiesWhileTheOthersJoin() {
         SimulatedClassicMember first = member("a");
         SimulatedClassicMember dying = member("b");

@@ -53,6 +53,7 @@ final class SimulatedShard {
     private final List<ByteBuffer> records = new ArrayList<>();
     private final TreeMap<String, Integer> topics = new TreeMap<>();
     private final Map<String, Set<String>> shareQueues = new TreeMap<>();
+    private Duration paused = Duration.ZERO;
     private int logStart;
     private int catalogVersion = 1;
     private int leader;
@@ -80,6 +81,7 @@ final class SimulatedShard {
                 () -> Duration.between(
                                 io.gq.testing.ManualClock.START,
                                 scheduler.clock().instant())
+                        .plus(paused)
                         .toNanos(),
                 seeds.split().random(),
                 metrics,
@@ -111,6 +113,11 @@ final class SimulatedShard {
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** Lets time pass in which the coordinator neither runs nor receives anything. */
+    void pause(Duration duration) {
+        paused = paused.plus(duration);
     }
 
     void changeLeader() {
