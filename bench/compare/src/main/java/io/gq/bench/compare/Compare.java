@@ -42,7 +42,7 @@ public final class Compare implements Callable<Integer> {
             names = "--only",
             split = ",",
             paramLabel = "WORK",
-            description = "Rows by name, or latency-1000 for its four. Default: all. Names: ${ROWS}")
+            description = "Rows by name, or latency-1000 for its five. Default: all. Names: ${ROWS}")
     List<String> only = List.of();
 
     @Option(names = "--pairs", paramLabel = "N", description = "Runs of each cluster. Default: 3; with --quick 1.")

@@ -23,6 +23,10 @@ record Measured(LoadResult load, double brokerCpuSeconds) {
         return load.bytes() / 1e6 / brokerCpuSeconds;
     }
 
+    double brokerCores() {
+        return brokerCpuSeconds / load.seconds();
+    }
+
     Percentiles publish() {
         return of(load.publish());
     }

@@ -39,6 +39,7 @@ record Row(
     private static final Trial LATENCY = new Trial(Shape.LATENCY_1000, NONE);
 
     private static final Trial CONSUME = new Trial(Shape.CONSUME_1K, NONE);
+    private static final Trial CONSUME_KAFKA = new Trial(Shape.CONSUME_1K, NONE, Trial.PARTITIONS, true);
     private static final Optional<Trial> FLOOR_LATENCY = Optional.of(new Trial(Shape.PUBLISH_1000, NONE));
 
     /** The table. */
@@ -51,28 +52,44 @@ record Row(
             rate("produce-1k-default", true, 1.5, Shape.PRODUCE_1K_DEFAULT),
             manyProducers("many-producers", true, 1.5, Trial.PARTITIONS, false),
             manyProducers("many-producers-30", false, 1.5, 30, false),
-            manyProducers("many-producers-kafka", false, 1.0, Trial.PARTITIONS, true),
-            manyProducers("many-producers-kafka-30", false, 1.0, 30, true),
+            manyProducers("many-producers-kafka", false, 1.1, Trial.PARTITIONS, true),
+            manyProducers("many-producers-kafka-30", false, 1.1, 30, true),
             latency(
                     "publish-p50",
+                    1.3,
                     OptionalDouble.of(3),
                     FLOOR_LATENCY,
                     m -> m.publish().p50()),
             latency(
                     "publish-p99",
+                    1.0,
                     OptionalDouble.empty(),
                     FLOOR_LATENCY,
                     m -> m.publish().p99()),
             latency(
                     "e2e-p50",
+                    1.0,
                     OptionalDouble.of(3),
                     Optional.empty(),
                     m -> m.endToEnd().p50()),
             latency(
                     "e2e-p99",
+                    1.0,
                     OptionalDouble.empty(),
                     Optional.empty(),
                     m -> m.endToEnd().p99()),
+            new Row(
+                    "latency-1000-cpu",
+                    "latency-1000",
+                    true,
+                    "cores",
+                    true,
+                    OptionalDouble.empty(),
+                    OptionalDouble.empty(),
+                    LATENCY,
+                    LATENCY,
+                    FLOOR_LATENCY,
+                    Measured::brokerCores),
             throughput("consume-1k", true, 1.0, CONSUME, CONSUME),
             more(
                     "cpu-consume-1k",
@@ -80,6 +97,15 @@ record Row(
                     "MB/broker-CPU-s",
                     1.0,
                     CONSUME,
+                    CONSUME,
+                    Measured::megabytesPerBrokerCpuSecond),
+            throughput("consume-1k-kafka", false, 1.0, CONSUME_KAFKA, CONSUME),
+            more(
+                    "cpu-consume-1k-kafka",
+                    false,
+                    "MB/broker-CPU-s",
+                    1.0,
+                    CONSUME_KAFKA,
                     CONSUME,
                     Measured::megabytesPerBrokerCpuSecond));
 
@@ -130,7 +156,11 @@ record Row(
     }
 
     private static Row latency(
-            String what, OptionalDouble limit, Optional<Trial> floor, ToDoubleFunction<Measured> figure) {
+            String what,
+            double target,
+            OptionalDouble limit,
+            Optional<Trial> floor,
+            ToDoubleFunction<Measured> figure) {
         String group = "latency-1000";
         return new Row(
                 group + "-" + what,
@@ -138,7 +168,7 @@ record Row(
                 true,
                 "ms",
                 true,
-                OptionalDouble.of(1),
+                OptionalDouble.of(target),
                 limit,
                 LATENCY,
                 LATENCY,

@@ -52,7 +52,7 @@ class RowResultTest {
 
     @Test
     void shouldNeedBothTheLimitAndTheRatio() {
-        assertThat(result(P50, Pair.of(P50, 2.9, 3.0)).met()).contains(true);
+        assertThat(result(P50, Pair.of(P50, 2.9, 4.0)).met()).contains(true);
         assertThat(result(P50, Pair.of(P50, 2.9, 1.0)).met()).contains(false);
         assertThat(result(P50, Pair.of(P50, 3.1, 9.0)).met()).contains(false);
     }
@@ -89,7 +89,7 @@ class RowResultTest {
     @Test
     void shouldNameEachRowOnce() {
         assertThat(Row.ALL.stream().map(Row::work)).doesNotHaveDuplicates();
-        assertThat(Row.ALL.stream().filter(row -> row.named("latency-1000"))).hasSize(4);
+        assertThat(Row.ALL.stream().filter(row -> row.named("latency-1000"))).hasSize(5);
         assertThat(Row.ALL.stream().filter(row -> row.named("produce-1k-64k"))).hasSize(1);
     }
 
