@@ -194,6 +194,9 @@ fetch:
   # Maximum memory of all fetch sessions of Kafka consumers, at about 0.6KB per partition. Above it, or with 0, consumers send
   # full fetch requests.
   session_bytes_max: 32MB
+  # Lets the operating system send records to Kafka consumers without TLS, if this broker has written or checked them in the last
+  # minute. If false, every fetch reads them and checks their CRCs, which takes more CPU.
+  sendfile: true
   # Allows followers to serve reads at the committed level, and the Kafka consumers of their rack. If false, only leaders do.
   follower_reads: true
   # How long a replica on this broker must have been in sync before leaders redirect Kafka consumers to it.

@@ -60,7 +60,7 @@ import io.gq.broker.service.PartitionFetchService;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.PartitionStorageService;
 import io.gq.broker.service.ProducerIds;
-import io.gq.broker.service.ReadBuffers;
+import io.gq.broker.service.ReadSpaces;
 import io.gq.broker.service.Router;
 import io.gq.broker.tiering.NodeTiering;
 import io.gq.broker.tiering.StoreAdopter;
@@ -103,6 +103,7 @@ import java.util.function.IntConsumer;
 
 /** What a node does for clients and operators, put together from its storage and from what it knows. Nothing here has to be stopped. */
 final class NodeServices {
+    private static final int SENT_FILES_MAX = 1024;
 
     private final BrokerRuntime runtime;
     private final BrokerConfig config;
@@ -125,7 +126,7 @@ final class NodeServices {
     private final OfferedServices dryRun;
     private final ActivityService activity;
     private final QueuePeer queuePeer;
-    private final ReadBuffers readBuffers;
+    private final ReadSpaces readSpaces;
     private final NodeTransactions transactions;
     private final List<BindableService> otherEndpoints = new ArrayList<>();
 
@@ -149,7 +150,7 @@ final class NodeServices {
         this.maintenance = new NodeMaintenance(runtime, state, storage, clients);
         this.proposals = proposals;
         this.roster = roster;
-        readBuffers = readBuffers(runtime);
+        readSpaces = readSpaces(runtime);
         router = new Router(runtime.node(), state.images(), state.hosted(), state.leaders(), state::heardLately);
         room = new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers());
         versions = new BrokerVersions(runtime.node(), Broker.VERSION, state.peers(), state::heardLately);
@@ -448,14 +449,14 @@ final class NodeServices {
                 state.catchUp(),
                 state.followerReads(),
                 state.redirects(),
-                readBuffers,
+                readSpaces,
                 runtime.scheduler(),
                 runtime.threads().rounds(),
                 runtime.threads().reads(),
                 config.cluster().requestTimeout());
     }
 
-    private static ReadBuffers readBuffers(BrokerRuntime runtime) {
+    private static ReadSpaces readSpaces(BrokerRuntime runtime) {
         ByteBudget lent = new ByteBudget(
                 () -> runtime.live().current().fetch().processBytesMax().bytes());
         runtime.metrics()
@@ -464,7 +465,19 @@ final class NodeServices {
                         "Pooled direct memory that holds fetched batches until they are sent",
                         Map.of(),
                         lent::used);
-        return runtime.network().readBuffers(lent);
+        ReadSpaces spaces = new ReadSpaces(
+                runtime.network().readBuffers(lent),
+                () -> runtime.live().current().fetch().sendfile(),
+                Math.min(SENT_FILES_MAX, runtime.disk().openFilesMax() / 4),
+                runtime.clock(),
+                runtime.threads().reads());
+        runtime.metrics()
+                .gauge(
+                        "gq_fetch_open_files",
+                        "Segment files that are open until fetched batches are sent from them",
+                        Map.of(),
+                        spaces::openFiles);
+        return spaces;
     }
 
     private StorageService storageService(FeatureContext node) {

@@ -12,6 +12,7 @@ import io.gq.kafka.api.ApiRegistry;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.ConnectionEnvironment;
 import io.gq.kafka.net.ConnectionLimits;
+import io.gq.kafka.net.FileSender;
 import io.gq.kafka.net.KafkaConnection;
 import io.gq.kafka.net.KafkaListener;
 import io.gq.kafka.security.PendingLogins;
@@ -88,6 +89,7 @@ public final class KafkaFrontDoor implements FrontDoor {
                 new PendingLogins(),
                 env.connections(),
                 env.quotas(),
+                new FileSender(env.nanoTime(), env.metrics()),
                 env.metrics());
         this.sockets = sockets;
         EventLoopGroup loops = sockets.config().group();

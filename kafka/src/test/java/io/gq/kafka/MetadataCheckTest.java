@@ -122,7 +122,8 @@ final class MetadataCheckTest {
                 "",
                 new CompletableFuture<>(),
                 null,
-                new BufferLoan());
+                new BufferLoan(),
+                false);
         return new MetadataCheck(() -> confirmation, Runnable::run)
                 .guard(key, (ignored, same) -> completedFuture(response.get()))
                 .handle(context, request);

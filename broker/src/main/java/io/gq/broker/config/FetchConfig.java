@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param connectionBytesMax answers of one connection that are not written out yet; above it a fetch is THROTTLED
  * @param processBytesMax the same over all connections
  * @param sessionBytesMax the memory of all Kafka fetch sessions
+ * @param sendfile whether Kafka consumers without TLS may be sent recently checked batches without another check
  * @param followerReads whether a follower may answer; otherwise every read at level committed goes to the leader
  * @param followerWarmup how long a replica must have been in sync before leaders redirect Kafka consumers to it
  */
@@ -25,6 +26,7 @@ public record FetchConfig(
         ByteSize connectionBytesMax,
         ByteSize processBytesMax,
         ByteSize sessionBytesMax,
+        boolean sendfile,
         boolean followerReads,
         Duration followerWarmup) {
 

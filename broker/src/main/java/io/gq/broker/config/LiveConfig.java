@@ -41,6 +41,7 @@ public final class LiveConfig {
             "fetch.partition_bytes_max",
             "fetch.process_bytes_max",
             "fetch.response_bytes_max",
+            "fetch.sendfile",
             "kafka.auto_create_topics",
             "logging.level",
             "logging.loggers",

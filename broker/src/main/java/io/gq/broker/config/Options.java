@@ -81,6 +81,7 @@ final class Options {
                         s.size("fetch.connection_bytes_max", "32MB"),
                         s.size("fetch.process_bytes_max", "128MB"),
                         s.size("fetch.session_bytes_max", "32MB"),
+                        s.flag("fetch.sendfile", true),
                         s.flag("fetch.follower_reads", true),
                         s.duration("fetch.follower_warmup", "30s"))),
                 s.section(() -> new AppendConfig(

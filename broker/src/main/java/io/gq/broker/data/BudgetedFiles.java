@@ -5,6 +5,7 @@ import io.gq.core.io.StorageFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -305,6 +306,16 @@ public final class BudgetedFiles implements StorageFiles {
             StorageFile open = begin(false);
             try {
                 return open.read(dst, position);
+            } finally {
+                end(false);
+            }
+        }
+
+        @Override
+        public @Nullable FileChannel openForSending(long unchangedSinceMs) throws IOException {
+            StorageFile open = begin(false);
+            try {
+                return open.openForSending(unchangedSinceMs);
             } finally {
                 end(false);
             }

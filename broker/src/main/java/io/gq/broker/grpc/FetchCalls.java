@@ -153,7 +153,8 @@ final class FetchCalls {
                 Requests.isolation(request.getIsolation()),
                 null,
                 loan,
-                null);
+                null,
+                false);
     }
 
     private void send(

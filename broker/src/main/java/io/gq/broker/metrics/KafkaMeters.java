@@ -18,6 +18,8 @@ public final class KafkaMeters implements KafkaMetrics {
     private final LongConsumer invalidRequests;
     private final AtomicLong sessionBytes = new AtomicLong();
     private final LongConsumer declinedSessions;
+    private final LongConsumer sendfileBytes;
+    private final LongConsumer slowSendfiles;
     private final String rack;
     private final LongConsumer sameRackBytes;
     private final LongConsumer otherRackBytes;
@@ -45,6 +47,12 @@ public final class KafkaMeters implements KafkaMetrics {
         declinedSessions = metrics.counter(
                 "gq_kafka_fetch_sessions_declined",
                 "Fetch requests whose session was declined or closed because of fetch.session_bytes_max",
+                Map.of());
+        sendfileBytes = metrics.counter(
+                "gq_kafka_sendfile_bytes", "Bytes of record batches sent to Kafka consumers with sendfile", Map.of());
+        slowSendfiles = metrics.counter(
+                "gq_kafka_sendfile_slow_calls",
+                "Calls of sendfile that took 50 ms or longer, after which fetches avoid it for 10 s",
                 Map.of());
         List.of("Produce", "Fetch").forEach(api -> requests.put(api, requestTimer(api)));
     }
@@ -116,6 +124,16 @@ public final class KafkaMeters implements KafkaMetrics {
     @Override
     public void fetchSessionsGrew(long bytes) {
         sessionBytes.addAndGet(bytes);
+    }
+
+    @Override
+    public void sentFromFile(long bytes) {
+        sendfileBytes.accept(bytes);
+    }
+
+    @Override
+    public void sendfileSlow() {
+        slowSendfiles.accept(1);
     }
 
     @Override

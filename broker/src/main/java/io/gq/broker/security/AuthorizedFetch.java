@@ -31,7 +31,8 @@ record AuthorizedFetch(Permissions permissions, FetchService service) implements
                                         query.isolation(),
                                         query.locality(),
                                         query.loan(),
-                                        null)));
+                                        null,
+                                        query.acceptsFiles())));
         return permissions.whilePermitted(
                 poll,
                 () -> query.partitions().stream()

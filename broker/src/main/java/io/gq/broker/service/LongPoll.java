@@ -16,6 +16,7 @@ import io.gq.core.service.FetchService.Locality;
 import io.gq.core.service.FetchService.PartitionQuery;
 import io.gq.core.service.Isolation;
 import io.gq.core.time.Scheduler;
+import io.gq.partition.log.ReadSpace;
 import io.gq.partition.log.Slice;
 import io.gq.partition.machine.PartitionView;
 import io.gq.partition.tier.NotLocalException;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntFunction;
 
 /**
  * One fetch: reads what is there; where that is less than the reader wants, waits for a commit on any of its partitions or for the
@@ -48,7 +48,7 @@ final class LongPoll {
     private final List<CompletableFuture<HostedPartition>> replicas;
     private final FollowerReads followers;
     private final ReadRedirects redirects;
-    private final ReadBuffers buffers;
+    private final ReadSpaces spaces;
     private final Scheduler scheduler;
     private final Executor rounds;
     private final Executor reads;
@@ -70,7 +70,7 @@ final class LongPoll {
             List<CompletableFuture<HostedPartition>> replicas,
             FollowerReads followers,
             ReadRedirects redirects,
-            ReadBuffers buffers,
+            ReadSpaces spaces,
             Scheduler scheduler,
             Executor rounds,
             Executor reads) {
@@ -78,7 +78,7 @@ final class LongPoll {
         this.replicas = replicas;
         this.followers = followers;
         this.redirects = redirects;
-        this.buffers = buffers;
+        this.spaces = spaces;
         this.scheduler = scheduler;
         this.rounds = rounds;
         this.reads = reads;
@@ -154,7 +154,7 @@ final class LongPoll {
         boolean chosen = false;
         try {
             List<Fetched> fetched =
-                    readAll(result == null ? ByteBuffer::allocate : bytes -> buffers.take(bytes, read), loads);
+                    readAll(result == null ? ByteBuffer::allocate : spaces.lend(read, query.acceptsFiles()), loads);
             if (ends(fetched, !loads.isEmpty())) {
                 chosen = completing.compareAndSet(false, true);
                 if (chosen) {
@@ -174,7 +174,7 @@ final class LongPoll {
         return false;
     }
 
-    private List<Fetched> readAll(IntFunction<ByteBuffer> memory, List<NotLocalException> loads) {
+    private List<Fetched> readAll(ReadSpace space, List<NotLocalException> loads) {
         List<Fetched> fetched = new ArrayList<>(replicas.size());
         int bytes = 0;
         for (int i = 0; i < replicas.size(); i++) {
@@ -183,9 +183,9 @@ final class LongPoll {
                     replicas.get(i),
                     Math.max(0, query.bytesMax() - bytes),
                     bytes == 0,
-                    memory,
+                    space,
                     loads);
-            bytes += one.batches().remaining();
+            bytes += one.bytes();
             fetched.add(one);
         }
         return fetched;
@@ -196,8 +196,7 @@ final class LongPoll {
                 || (query.interrupt() != null && query.interrupt().isDone())) {
             return true;
         }
-        return expired
-                && (!loading || fetched.stream().anyMatch(one -> one.batches().hasRemaining()));
+        return expired && (!loading || fetched.stream().anyMatch(one -> one.bytes() > 0));
     }
 
     private void awaitLoads(List<NotLocalException> loads) {
@@ -219,10 +218,10 @@ final class LongPoll {
             CompletableFuture<HostedPartition> replica,
             int bytesLeft,
             boolean first,
-            IntFunction<ByteBuffer> memory,
+            ReadSpace space,
             List<NotLocalException> loads) {
         try {
-            return read(wanted, replica.join(), bytesLeft, first, memory);
+            return read(wanted, replica.join(), bytesLeft, first, space);
         } catch (RemoteReadException e) {
             PartitionView log = replica.join().view();
             if (loadsExpired || !(e instanceof NotLocalException load)) {
@@ -239,11 +238,7 @@ final class LongPoll {
     }
 
     private Fetched read(
-            PartitionQuery wanted,
-            HostedPartition replica,
-            int bytesLeft,
-            boolean first,
-            IntFunction<ByteBuffer> memory) {
+            PartitionQuery wanted, HostedPartition replica, int bytesLeft, boolean first, ReadSpace space) {
         replica.checkServing();
         Locality locality = query.locality();
         if (followers.serves(locality)) {
@@ -268,9 +263,9 @@ final class LongPoll {
         }
         int bytesMax = Math.min(wanted.bytesMax(), bytesLeft);
         Slice read = query.isolation() == Isolation.READ_COMMITTED
-                ? replica.view().readCommitted(wanted.offset(), bytesMax, memory)
-                : replica.view().read(wanted.offset(), bytesMax, memory);
-        if (!first && query.bytesMax() - bytesLeft + (long) read.batches().remaining() > RESPONSE_BYTES_MAX) {
+                ? replica.view().readCommitted(wanted.offset(), bytesMax, space)
+                : replica.view().read(wanted.offset(), bytesMax, space);
+        if (!first && query.bytesMax() - bytesLeft + (long) read.bytes() > RESPONSE_BYTES_MAX) {
             return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null);
         }
         Slice slice = wanted.recordsMax() == 0 ? read : limited(read, wanted.recordsMax());
@@ -284,7 +279,8 @@ final class LongPoll {
                 slice.nextOffset(),
                 null,
                 null,
-                replica.view().isAbortMarker(slice.nextOffset() - 1));
+                slice.file() == null && replica.view().isAbortMarker(slice.nextOffset() - 1),
+                slice.file());
     }
 
     private long end(long highWatermark, long lastStableOffset) {

@@ -39,7 +39,7 @@ public final class PartitionFetchService implements FetchService {
     private final CatchUp catchUp;
     private final FollowerReads followers;
     private final ReadRedirects redirects;
-    private final ReadBuffers buffers;
+    private final ReadSpaces spaces;
     private final Scheduler scheduler;
     private final Executor rounds;
     private final Executor reads;
@@ -55,7 +55,7 @@ public final class PartitionFetchService implements FetchService {
             CatchUp catchUp,
             FollowerReads followers,
             ReadRedirects redirects,
-            ReadBuffers buffers,
+            ReadSpaces spaces,
             Scheduler scheduler,
             Executor rounds,
             Executor reads,
@@ -64,7 +64,7 @@ public final class PartitionFetchService implements FetchService {
         this.catchUp = catchUp;
         this.followers = followers;
         this.redirects = redirects;
-        this.buffers = buffers;
+        this.spaces = spaces;
         this.scheduler = scheduler;
         this.rounds = rounds;
         this.reads = reads;
@@ -78,7 +78,7 @@ public final class PartitionFetchService implements FetchService {
         return CompletableFuture.allOf(replicas.toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> null)
                 .thenCompose(ignored ->
-                        new LongPoll(query, replicas, followers, redirects, buffers, scheduler, rounds, reads).start())
+                        new LongPoll(query, replicas, followers, redirects, spaces, scheduler, rounds, reads).start())
                 .thenCompose(fetched -> confirmed(replicas, counted(replicas, fetched)));
     }
 
@@ -111,7 +111,7 @@ public final class PartitionFetchService implements FetchService {
 
     private static List<Fetched> counted(List<CompletableFuture<HostedPartition>> replicas, List<Fetched> fetched) {
         for (int i = 0; i < fetched.size(); i++) {
-            int bytes = fetched.get(i).batches().remaining();
+            int bytes = fetched.get(i).bytes();
             if (bytes > 0) {
                 replicas.get(i).join().traffic().fetched(bytes);
             }

@@ -2,9 +2,11 @@ package io.gq.core.io;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Files whose syncs pass a gate, and whose changes are tracked while they are outstanding. */
 public final class GatedFiles implements StorageFiles {
@@ -133,6 +135,11 @@ public final class GatedFiles implements StorageFiles {
         @Override
         public void truncate(long size) throws IOException {
             calls.run(() -> file.truncate(size));
+        }
+
+        @Override
+        public @Nullable FileChannel openForSending(long unchangedSinceMs) throws IOException {
+            return file.openForSending(unchangedSinceMs);
         }
 
         @Override

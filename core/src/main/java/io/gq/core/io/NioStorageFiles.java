@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file system of this machine. Reading threads may be interrupted, and stay so; threads that write, force or truncate must not be:
@@ -147,12 +148,14 @@ public final class NioStorageFiles implements StorageFiles {
 
         private final Path path;
         private final FileChannel channel;
+        private final FileChanges changes;
         private volatile FileChannel reads;
         private boolean closed;
 
         NioStorageFile(Path path, FileChannel channel) throws IOException {
             this.path = path;
             this.channel = channel;
+            this.changes = new FileChanges(path);
             this.reads = FileChannel.open(path, StandardOpenOption.READ);
         }
 
@@ -203,6 +206,7 @@ public final class NioStorageFiles implements StorageFiles {
         @Override
         public void write(ByteBuffer src, long position) throws IOException {
             long at = position;
+            changes.begin();
             try {
                 while (src.hasRemaining()) {
                     long from = at;
@@ -210,6 +214,8 @@ public final class NioStorageFiles implements StorageFiles {
                 }
             } catch (IOException e) {
                 throw failed("write at " + at, e);
+            } finally {
+                changes.end();
             }
         }
 
@@ -224,6 +230,7 @@ public final class NioStorageFiles implements StorageFiles {
 
         @Override
         public void truncate(long size) throws IOException {
+            changes.begin();
             try {
                 long present = channel.size();
                 if (size < present) {
@@ -233,7 +240,22 @@ public final class NioStorageFiles implements StorageFiles {
                 }
             } catch (IOException e) {
                 throw failed("truncate to " + size, e);
+            } finally {
+                changes.end();
             }
+        }
+
+        @Override
+        public @Nullable FileChannel openForSending(long unchangedSinceMs) throws IOException {
+            if (changes.foreignChangeMs() >= unchangedSinceMs) {
+                return null;
+            }
+            FileChannel opened = FileChannel.open(path, StandardOpenOption.READ);
+            if (!channel.isOpen()) { // the name may lead to another file by now
+                opened.close();
+                throw new ClosedChannelException();
+            }
+            return opened;
         }
 
         @Override

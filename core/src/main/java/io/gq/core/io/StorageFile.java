@@ -3,6 +3,8 @@ package io.gq.core.io;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import org.jspecify.annotations.Nullable;
 
 /** An open file with positional reads and writes only: there is no cursor to share. Safe for use by many threads. */
 public interface StorageFile extends Closeable {
@@ -20,4 +22,14 @@ public interface StorageFile extends Closeable {
     void truncate(long size) throws IOException;
 
     long size() throws IOException;
+
+    /**
+     * Opens the file once more, for the operating system to send from. The result outlives this object and the file's name.
+     *
+     * @param unchangedSinceMs when the caller last knew the content to be right
+     * @return null if the file cannot be sent that way, or if another program may have changed it since then
+     */
+    default @Nullable FileChannel openForSending(long unchangedSinceMs) throws IOException {
+        return null;
+    }
 }

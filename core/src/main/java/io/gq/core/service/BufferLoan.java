@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds the pooled memory behind fetched batches. Other readers reuse that memory once the loan is closed, so its owner closes it only when
+ * Holds the pooled memory and the open files behind fetched batches. Other readers reuse that memory once the loan is closed, so its owner closes it only when
  * no thread or socket will read the batches again. Thread-safe.
  */
 public final class BufferLoan implements AutoCloseable {

@@ -2,6 +2,7 @@ package io.gq.core.service;
 
 import io.gq.core.BrokerException;
 import io.gq.core.NodeId;
+import io.gq.core.io.FileRange;
 import io.gq.core.time.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,6 +46,8 @@ public interface FetchService {
      * @param loan lets the service return batches in pooled memory. The caller closes it after the fetch has completed, failed or been
      *     cancelled. If null, the batches are on the heap
      * @param interrupt ends the wait when it completes, but not a read in progress. The result may then not be {@linkplain #isSatisfiedBy enough}
+     * @param acceptsFiles whether batches may be returned as a {@linkplain Fetched#file range of a file}, which the loan keeps open.
+     *     Such a range ignores {@link PartitionQuery#recordsMax}
      */
     record FetchQuery(
             List<PartitionQuery> partitions,
@@ -55,7 +58,8 @@ public interface FetchService {
             Isolation isolation,
             @Nullable Locality locality,
             @Nullable BufferLoan loan,
-            @Nullable CompletableFuture<?> interrupt) {
+            @Nullable CompletableFuture<?> interrupt,
+            boolean acceptsFiles) {
         public FetchQuery {
             partitions = List.copyOf(partitions);
         }
@@ -69,7 +73,7 @@ public interface FetchService {
                 ReadLevel level,
                 Isolation isolation,
                 @Nullable Locality locality) {
-            this(partitions, waitMax, bytesMin, bytesMax, level, isolation, locality, null, null);
+            this(partitions, waitMax, bytesMin, bytesMax, level, isolation, locality, null, null, false);
         }
 
         /** For a consumer that chooses its replica itself. */
@@ -93,11 +97,11 @@ public interface FetchService {
         public boolean isSatisfiedBy(List<Fetched> results) {
             long bytes = 0;
             for (Fetched one : results) {
-                boolean backlog = one.batches().hasRemaining() && one.nextOffset() < one.endOffset(isolation);
+                boolean backlog = one.bytes() > 0 && one.nextOffset() < one.endOffset(isolation);
                 if (backlog || one.error() != null || one.preferredReplica() != null) {
                     return true;
                 }
-                bytes += one.batches().remaining();
+                bytes += one.bytes();
             }
             return bytes >= Math.max(1, bytesMin);
         }
@@ -121,6 +125,7 @@ public interface FetchService {
      * @param nextOffset where to go on
      * @param preferredReplica the follower from which a consumer with a {@link Locality} should continue; there are no batches then
      * @param endsInAbort whether the last offset of the batches is the marker of an aborted transaction
+     * @param file holds the batches instead of the buffer. None of them is empty or a control batch
      */
     record Fetched(
             ByteBuffer batches,
@@ -130,7 +135,30 @@ public interface FetchService {
             long nextOffset,
             @Nullable BrokerException error,
             @Nullable NodeId preferredReplica,
-            boolean endsInAbort) {
+            boolean endsInAbort,
+            @Nullable FileRange file) {
+
+        /** For batches in memory. */
+        public Fetched(
+                ByteBuffer batches,
+                long highWatermark,
+                long lastStableOffset,
+                long logStartOffset,
+                long nextOffset,
+                @Nullable BrokerException error,
+                @Nullable NodeId preferredReplica,
+                boolean endsInAbort) {
+            this(
+                    batches,
+                    highWatermark,
+                    lastStableOffset,
+                    logStartOffset,
+                    nextOffset,
+                    error,
+                    preferredReplica,
+                    endsInAbort,
+                    null);
+        }
 
         /** For batches that do not end in an aborted transaction. */
         public Fetched(
@@ -163,6 +191,11 @@ public interface FetchService {
                 long nextOffset,
                 @Nullable BrokerException error) {
             this(batches, highWatermark, highWatermark, logStartOffset, nextOffset, error);
+        }
+
+        /** Returns the size of the batches, wherever they are. */
+        public int bytes() {
+            return file == null ? batches.remaining() : file.bytes();
         }
 
         /** Returns the offset at which the partition ends for a reader. */

@@ -31,6 +31,12 @@ public interface KafkaMetrics {
     /** @param rack the consumer's; empty if it named none */
     default void fetchDone(String rack, long bytes, long nanos) {}
 
+    /** Bytes of a fetch response were sent with {@code sendfile}. */
+    default void sentFromFile(long bytes) {}
+
+    /** A {@code sendfile} call took so long that fetches avoid it for a while. */
+    default void sendfileSlow() {}
+
     /** The memory of all fetch sessions has grown by this many bytes, or shrunk if negative. */
     default void fetchSessionsGrew(long bytes) {}
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * @param clientHost the client's IP address
  * @param abandoned completes if the connection closes or the broker starts to shut down while this request is in progress
  * @param loan is closed once the response is sent or dropped
+ * @param sendsFiles whether the response may contain {@link FileBatches}
  */
 public record RequestContext(
         Principal principal,
@@ -21,4 +22,5 @@ public record RequestContext(
         String clientHost,
         CompletableFuture<Void> abandoned,
         ConnectionState connection,
-        BufferLoan loan) {}
+        BufferLoan loan,
+        boolean sendsFiles) {}

@@ -10,7 +10,7 @@ import io.gq.core.service.FetchService.Locality;
 import io.gq.core.service.FetchService.PartitionQuery;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
-import io.gq.kafka.api.BatchRanges;
+import io.gq.kafka.api.FileBatches;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaConfig;
 import io.gq.kafka.api.KafkaEnvironment;
@@ -31,6 +31,7 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
@@ -118,7 +119,8 @@ final class FetchRead {
                 Isolations.of(request.isolationLevel()),
                 request.rackId().isEmpty() ? null : new Locality(request.rackId(), context.listener()),
                 loan,
-                waitMs == 0 ? null : interrupt);
+                waitMs == 0 ? null : interrupt,
+                context.sendsFiles());
         return fetch(query);
     }
 
@@ -157,7 +159,7 @@ final class FetchRead {
             if (read.query() != null) {
                 Fetched fetched = partitions.get(next++);
                 describe(read, read.query(), fetched);
-                if (!throttled && fetched.error() == null && fetched.batches().hasRemaining()) {
+                if (!throttled && fetched.error() == null && fetched.bytes() > 0) {
                     bytes += addRecords(read, polled, read.query(), fetched, bytes);
                 }
                 idle = idle(polled, read.query(), fetched);
@@ -188,11 +190,13 @@ final class FetchRead {
     /** Returns the size of the records that it has added to those of the earlier partitions. */
     private int addRecords(Read read, FetchQuery polled, PartitionQuery asked, Fetched fetched, int earlierBytes) {
         int bytesLeft = polled.bytesMax() - earlierBytes;
-        BatchRanges records = ReadFilter.apply(
-                fetched.batches(),
-                Math.min(asked.bytesMax(), bytesLeft),
-                fetched.endOffset(polled.isolation()),
-                fetched.endsInAbort() && request.isolationLevel() != READ_COMMITTED);
+        BaseRecords records = fetched.file() != null
+                ? new FileBatches(fetched.file())
+                : ReadFilter.apply(
+                        fetched.batches(),
+                        Math.min(asked.bytesMax(), bytesLeft),
+                        fetched.endOffset(polled.isolation()),
+                        fetched.endsInAbort() && request.isolationLevel() != READ_COMMITTED);
         // Only the first batch of a response may exceed the limits; librdkafka disconnects if a response is too large.
         int size = records.sizeInBytes();
         if (earlierBytes > 0 && size > bytesLeft) {
@@ -206,7 +210,7 @@ final class FetchRead {
     private static @Nullable IdlePartition idle(FetchQuery polled, PartitionQuery asked, Fetched fetched) {
         boolean atEnd = fetched.error() == null
                 && fetched.preferredReplica() == null
-                && !fetched.batches().hasRemaining()
+                && fetched.bytes() == 0
                 && asked.offset() >= fetched.endOffset(polled.isolation())
                 && asked.offset() <= fetched.highWatermark();
         return atEnd

@@ -30,4 +30,5 @@ public record ConnectionEnvironment(
         PendingLogins pendingLogins,
         ClientConnections connections,
         Quotas quotas,
+        FileSender files,
         KafkaMetrics metrics) {}

@@ -114,6 +114,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
         this.quota = new ConnectionQuota(env.quotas(), env.nanoTime(), gate.login(), handlerState);
         handlerState.attachment(Login.class, gate::login);
         this.budgets = env.budgets();
+        FileSender.prepare(channel);
         this.frames = new FrameReader(listener.limits().requestBytesMax(), env.largeFrames());
     }
 
@@ -326,7 +327,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 clientHost,
                 exchange.abandoned(),
                 handlerState,
-                exchange.loan());
+                exchange.loan(),
+                Request.isFetch(request.api().key())
+                        && listener.tls().isEmpty()
+                        && !env.files().isPaused());
         suspended = request.isProduce();
         (request.runsInRound() ? env.rounds() : env.workers()).execute(() -> {
             handle(context, exchange);
@@ -418,7 +422,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private ChannelFuture write(ResponseFrame frame) {
         int bytes = frame.bytes();
-        ChannelFuture written = frame.writeTo(channel);
+        ChannelFuture written = frame.writeTo(channel, env.files());
         budgets.fetch().charge(bytes);
         return written.addListener(done -> budgets.fetch().release(bytes));
     }

@@ -1,13 +1,17 @@
 package io.gq.kafka.net;
 
+import io.gq.core.io.FileRange;
 import io.gq.kafka.api.BatchRanges;
+import io.gq.kafka.api.FileBatches;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -16,7 +20,7 @@ import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
-/** An encoded response with its size prefix. Large ranges of batches in direct memory are sent without a copy, and all others with one. */
+/** An encoded response with its size prefix. Ranges of files, and large ones of direct memory, are sent without a copy, and all others with one. */
 final class ResponseFrame extends ByteBufferAccessor {
     /** Small enough for Netty to pool. */
     private static final int CHUNK_BYTES = 128 << 10;
@@ -25,6 +29,10 @@ final class ResponseFrame extends ByteBufferAccessor {
     private static final int UNCOPIED_BYTES_MIN = 16 << 10;
 
     private final List<ByteBuffer> parts = new ArrayList<>();
+
+    /** Each follows the part with its key as the index. */
+    private final Map<Integer, FileRange> files = new HashMap<>(0);
+
     private final int bytes;
     private int partStart;
 
@@ -71,6 +79,9 @@ final class ResponseFrame extends ByteBufferAccessor {
     public void writeRecords(BaseRecords records) {
         if (records instanceof BatchRanges batches) {
             batches.ranges().forEach(this::writeByteBuffer);
+        } else if (records instanceof FileBatches batches) {
+            endPart();
+            files.put(parts.size() - 1, batches.range());
         } else {
             super.writeRecords(records);
         }
@@ -86,11 +97,16 @@ final class ResponseFrame extends ByteBufferAccessor {
     }
 
     /** Writes the frame, once and without flushing. Its batches must stay valid until the returned future is done. */
-    ChannelFuture writeTo(Channel channel) {
+    ChannelFuture writeTo(Channel channel, FileSender sender) {
         int first = 0;
         for (int i = 0; i < parts.size(); i++) {
             ByteBuffer part = parts.get(i);
-            if (part.isDirect() && part.remaining() >= UNCOPIED_BYTES_MIN) {
+            FileRange file = files.get(i);
+            if (file != null) {
+                var unusedCopy = writeCopy(channel, parts.subList(first, i + 1));
+                sender.write(channel, file);
+                first = i + 1;
+            } else if (part.isDirect() && part.remaining() >= UNCOPIED_BYTES_MIN) {
                 var unusedCopy = writeCopy(channel, parts.subList(first, i));
                 var unused = channel.write(Unpooled.wrappedBuffer(part));
                 first = i + 1;

@@ -392,6 +392,7 @@ class ConnectionSecurityTest {
                     pending,
                     new ClientConnections(InstantSource.system()),
                     quotas,
+                    new FileSender(() -> 0, KafkaMetrics.NONE),
                     KafkaMetrics.NONE);
             pipeline()
                     .addLast(new KafkaConnection(

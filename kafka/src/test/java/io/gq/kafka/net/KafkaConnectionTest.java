@@ -247,6 +247,7 @@ class KafkaConnectionTest {
                                 new PendingLogins(),
                                 new ClientConnections(InstantSource.system()),
                                 Quotas.unmetered(() -> 0),
+                                new FileSender(() -> 0, KafkaMetrics.NONE),
                                 KafkaMetrics.NONE),
                         apis,
                         listener,

@@ -86,7 +86,7 @@ final class EntryIndex {
             if (block == samples.length) {
                 samples = Arrays.copyOf(samples, block * 2);
             }
-            samples[block] = new Sample(row.baseOffset(), row.index(), row.maxTimestampMs());
+            samples[block] = new Sample(row.baseOffset(), row.index(), row.position(), row.maxTimestampMs());
         }
         rows++;
     }
@@ -132,6 +132,11 @@ final class EntryIndex {
     /** Number of the first row whose end offset is greater; {@code limit} where none below it is. */
     int firstEndingAfter(long offset, int limit) throws IOException {
         return first(limit, base -> base <= offset, Sample::baseOffset, row -> row.endOffset() > offset);
+    }
+
+    /** Number of the first row whose payload ends after the position; {@code limit} where none below it does. */
+    int firstEndingAfterPosition(long position, int limit) throws IOException {
+        return first(limit, start -> start <= position, Sample::position, row -> row.endPosition() > position);
     }
 
     /** Number of the first row at or after the Raft index; {@code limit} where none below it is. */
@@ -213,5 +218,5 @@ final class EntryIndex {
         return HEADER_BYTES + (long) number * EntryRow.BYTES;
     }
 
-    private record Sample(long baseOffset, long index, long maxTimestampMs) {}
+    private record Sample(long baseOffset, long index, long position, long maxTimestampMs) {}
 }

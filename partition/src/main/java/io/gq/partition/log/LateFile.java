@@ -5,6 +5,7 @@ import io.gq.core.io.StorageFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,12 @@ final class LateFile implements StorageFile {
     @Override
     public void truncate(long size) throws IOException {
         created().truncate(size);
+    }
+
+    @Override
+    public @Nullable FileChannel openForSending(long unchangedSinceMs) throws IOException {
+        StorageFile present = file;
+        return present == null ? null : present.openForSending(unchangedSinceMs);
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what is committed, while the log is written, rolled, trimmed and compacted. Safe for use by many threads. */
@@ -27,17 +26,17 @@ public final class LogReader {
      * @throws BrokerException OFFSET_OUT_OF_RANGE below the log start or above the log end; STORAGE_ERROR, REPLICA_DAMAGED
      */
     public Slice read(long offset, int bytesMax) {
-        return read(offset, bytesMax, ByteBuffer::allocate);
+        return read(offset, bytesMax, ByteBuffer::allocate, 0);
     }
 
-    /** @param buffers returns an empty buffer with exactly the given number of bytes remaining */
-    public Slice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
+    /** @param inPlaceEnd only batches below this offset may stay in their file */
+    public Slice read(long offset, int bytesMax, ReadSpace space, long inPlaceEnd) {
         long highWatermark = log.highWatermark(); // before the segments: they are at least as new then
         try {
             checkRange(offset);
             Slice slice = offset >= highWatermark
                     ? null
-                    : stable(() -> readCommitted(offset, bytesMax, highWatermark, buffers));
+                    : stable(() -> readCommitted(offset, bytesMax, highWatermark, space, inPlaceEnd));
             checkRange(offset);
             return slice == null ? new Slice(ByteBuffer.allocate(0), offset, highWatermark, log.startOffset()) : slice;
         } catch (IOException e) {
@@ -131,7 +130,7 @@ public final class LogReader {
     }
 
     private @Nullable Slice readCommitted(
-            long offset, int bytesMax, long highWatermark, IntFunction<ByteBuffer> buffers) throws IOException {
+            long offset, int bytesMax, long highWatermark, ReadSpace space, long inPlaceEnd) throws IOException {
         List<LogSegment> segments = log.segments();
         for (int i = floor(segments, offset); i < segments.size(); i++) {
             LogSegment segment = segments.get(i);
@@ -147,11 +146,33 @@ public final class LogReader {
             }
             BatchCursor cursor = new BatchCursor(segment, row, end);
             cursor.seek(offset);
-            ByteBuffer batches =
-                    cursor.read(highWatermark, bytesMax, log.config().checkCrcOnRead(), buffers);
-            return new Slice(batches, cursor.offset(), highWatermark, log.startOffset());
+            return readFrom(segment, cursor, bytesMax, highWatermark, space, inPlaceEnd);
         }
         return null;
+    }
+
+    private Slice readFrom(
+            LogSegment segment, BatchCursor cursor, int bytesMax, long highWatermark, ReadSpace space, long inPlaceEnd)
+            throws IOException {
+        long position = cursor.position();
+        // A read from memory may run on an event loop, which must not open files.
+        ReadSpace.OpenFiles files =
+                cursor.offset() >= inPlaceEnd || segment.isRecent(cursor.offset()) ? null : space.files();
+        InPlaceRead inPlace = files == null
+                ? null
+                : InPlaceRead.of(
+                        segment, position, Math.min(highWatermark, inPlaceEnd), bytesMax, log.checked(), files);
+        if (inPlace != null) {
+            return new Slice(
+                    ByteBuffer.allocate(0), inPlace.nextOffset(), highWatermark, log.startOffset(), inPlace.range());
+        }
+        long startMs = files == null ? 0 : files.nowMs();
+        boolean checkCrc = log.config().checkCrcOnRead();
+        ByteBuffer batches = cursor.read(highWatermark, bytesMax, checkCrc, space::buffer);
+        if (files != null && checkCrc && batches.remaining() >= CheckedRanges.BYTES_MIN) {
+            log.checked().add(segment, position, batches, startMs);
+        }
+        return new Slice(batches, cursor.offset(), highWatermark, log.startOffset());
     }
 
     /** The first committed record at or after the log start whose timestamp is at least {@code timestampMs}. */

@@ -461,6 +461,12 @@ final class LogSegment {
         return Math.min(liveBytes, writtenBytes);
     }
 
+    /** As {@link #bytes}, without those that are still in memory. */
+    long bytesInFile() throws IOException {
+        long bytes = bytes(); // first, or an append in between would pass for written
+        return Math.min(bytes, stored().log.firstUnwrittenPosition());
+    }
+
     EntryIndex index() throws IOException {
         return stored().index;
     }

@@ -105,6 +105,7 @@ final class LogState {
         long maxTimestampBefore = segment.maxTimestampMs();
         EntryRow row = segment.reserve(entry);
         uncommitted.addLast(new Uncommitted(segment, row, maxTimestampBefore));
+        log.checked().add(segment, row.position(), payload, entry.timestampMs());
         PendingWrite write = new PendingWrite(log, segment, row, payload, entry.logged() == null);
         pending.addLast(write);
         endOffset = entry.endOffset();

@@ -45,6 +45,7 @@ public final class SegmentedLog implements Closeable {
     private final LogListener listener;
     private final LogReader reader = new LogReader(this);
     private final JournaledSegments journaled = new JournaledSegments();
+    private final CheckedRanges checked = new CheckedRanges();
     private final SegmentDisposal disposal;
     private final LogStaging staging;
     private final LogCompaction compaction;
@@ -132,6 +133,10 @@ public final class SegmentedLog implements Closeable {
 
     public LogCompaction compaction() {
         return compaction;
+    }
+
+    CheckedRanges checked() {
+        return checked;
     }
 
     // ---- writing

@@ -1,6 +1,8 @@
 package io.gq.partition.log;
 
+import io.gq.core.io.FileRange;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a read found.
@@ -10,5 +12,21 @@ import java.nio.ByteBuffer;
  *     CRC32C would then copy it
  * @param nextOffset where to go on
  * @param highWatermark and {@code logStartOffset} at the time of the read
+ * @param file holds the batches instead of the buffer, if the reader's {@link ReadSpace} allows that
  */
-public record Slice(ByteBuffer batches, long nextOffset, long highWatermark, long logStartOffset) {}
+public record Slice(
+        ByteBuffer batches,
+        long nextOffset,
+        long highWatermark,
+        long logStartOffset,
+        @Nullable FileRange file) {
+
+    public Slice(ByteBuffer batches, long nextOffset, long highWatermark, long logStartOffset) {
+        this(batches, nextOffset, highWatermark, logStartOffset, null);
+    }
+
+    /** The size of the batches, wherever they are. */
+    public int bytes() {
+        return file == null ? batches.remaining() : file.bytes();
+    }
+}

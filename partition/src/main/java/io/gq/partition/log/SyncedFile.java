@@ -3,6 +3,7 @@ package io.gq.partition.log;
 import io.gq.core.io.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,11 @@ final class SyncedFile implements StorageFile {
     @Override
     public void truncate(long size) throws IOException {
         file.truncate(size);
+    }
+
+    @Override
+    public @Nullable FileChannel openForSending(long unchangedSinceMs) throws IOException {
+        return file.openForSending(unchangedSinceMs);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.gq.core.io.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -80,6 +81,11 @@ final class WriteBehindFile implements StorageFile {
     /** The file without the collected appends, for reading what lies beyond them. */
     StorageFile written() {
         return file;
+    }
+
+    /** Other handles of the file see the appends below this position. */
+    synchronized long firstUnwrittenPosition() {
+        return pieces.isEmpty() ? Long.MAX_VALUE : pieces.getFirst().position;
     }
 
     /** Whether {@link #writeCompletePieces} has something to do. */
@@ -159,6 +165,11 @@ final class WriteBehindFile implements StorageFile {
     public void truncate(long size) throws IOException {
         flush();
         file.truncate(size);
+    }
+
+    @Override
+    public @Nullable FileChannel openForSending(long unchangedSinceMs) throws IOException {
+        return file.openForSending(unchangedSinceMs);
     }
 
     @Override

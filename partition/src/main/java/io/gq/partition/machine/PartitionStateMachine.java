@@ -25,6 +25,7 @@ import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.LogVerdict;
 import io.gq.partition.log.LogVerification;
+import io.gq.partition.log.ReadSpace;
 import io.gq.partition.log.SegmentInfo;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.log.Slice;
@@ -56,7 +57,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -579,14 +579,17 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     }
 
     @Override
-    public Slice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
-        return tiers().read(offset, bytesMax, buffers);
+    public Slice read(long offset, int bytesMax, ReadSpace space) {
+        return tiers().read(offset, bytesMax, space, Long.MAX_VALUE);
     }
 
     @Override
-    public Slice readCommitted(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
+    public Slice readCommitted(long offset, int bytesMax, ReadSpace space) {
         long lastStableOffset = lastStableOffset();
-        return CommittedReader.filter(read(offset, bytesMax, buffers), offset, lastStableOffset, tables.transactions());
+        TransactionTable transactions = tables.transactions();
+        long unfilteredEnd = offset >= transactions.abortedEnd() ? lastStableOffset : 0;
+        Slice slice = tiers().read(offset, bytesMax, space, unfilteredEnd);
+        return slice.file() != null ? slice : CommittedReader.filter(slice, offset, lastStableOffset, transactions);
     }
 
     @Override

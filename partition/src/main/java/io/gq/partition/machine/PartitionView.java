@@ -3,13 +3,13 @@ package io.gq.partition.machine;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.log.CleaningProgress;
 import io.gq.partition.log.LogVerdict;
+import io.gq.partition.log.ReadSpace;
 import io.gq.partition.log.Slice;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.machine.config.PartitionConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 
 /** A replica of a partition as readers see it: what is committed, and nothing else. Safe for use by many threads. */
@@ -59,15 +59,15 @@ public interface PartitionView {
         return read(offset, bytesMax, ByteBuffer::allocate);
     }
 
-    /** @param buffers provides the memory for local batches: an empty buffer with exactly the given number of bytes remaining */
-    Slice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers);
+    /** @param space is used for local batches only */
+    Slice read(long offset, int bytesMax, ReadSpace space);
 
     /** Like {@link #read}, but stops at the last stable offset and returns aborted batches without their records. */
     default Slice readCommitted(long offset, int bytesMax) {
         return readCommitted(offset, bytesMax, ByteBuffer::allocate);
     }
 
-    Slice readCommitted(long offset, int bytesMax, IntFunction<ByteBuffer> buffers);
+    Slice readCommitted(long offset, int bytesMax, ReadSpace space);
 
     /** Whether the offset is the marker of an aborted transaction. Needs no disk if {@link #readsFromMemory} is true for the offset. */
     boolean isAbortMarker(long offset);

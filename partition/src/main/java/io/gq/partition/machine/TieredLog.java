@@ -4,6 +4,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.partition.log.ReadSpace;
 import io.gq.partition.log.SegmentInfo;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.log.Slice;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -97,14 +97,14 @@ public final class TieredLog {
         return remote;
     }
 
-    /** As {@link PartitionView#read}. */
-    Slice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
+    /** As {@link PartitionView#read}. Only batches below {@code inPlaceEnd} may stay in their file. */
+    Slice read(long offset, int bytesMax, ReadSpace space, long inPlaceEnd) {
         return either(
                 offset,
                 () -> {
-                    Slice slice = local.reader().read(offset, bytesMax, buffers);
+                    Slice slice = local.reader().read(offset, bytesMax, space, inPlaceEnd);
                     long start = catalogue.logStart(slice.logStartOffset());
-                    return new Slice(slice.batches(), slice.nextOffset(), slice.highWatermark(), start);
+                    return new Slice(slice.batches(), slice.nextOffset(), slice.highWatermark(), start, slice.file());
                 },
                 () -> readRemote(offset, bytesMax));
     }

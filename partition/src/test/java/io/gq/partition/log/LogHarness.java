@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -162,7 +163,8 @@ final class LogHarness implements LogListener {
     }
 
     static ByteBuffer join(ByteBuffer... batches) {
-        ByteBuffer all = ByteBuffer.allocate(10_000);
+        ByteBuffer all = ByteBuffer.allocate(
+                Arrays.stream(batches).mapToInt(ByteBuffer::remaining).sum());
         for (ByteBuffer batch : batches) {
             all.put(batch.duplicate());
         }

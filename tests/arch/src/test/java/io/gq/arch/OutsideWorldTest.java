@@ -46,6 +46,7 @@ class OutsideWorldTest {
     private static final DescribedPredicate<JavaClass> NOT_A_ROOT = not(Code.oneOf(ROOTS))
             .and(not(resideInAnyPackage("io.gq.cli..", "io.gq.bench..")))
             .and(not(Code.oneOf(Set.of("io.gq.objects.S3Listing")))) // on the SDK, which has its own clock and threads
+            .and(not(Code.oneOf(Set.of("io.gq.core.io.FileChanges")))) // compares with the real file system's times
             .as("outside of composition roots");
 
     private static final Pattern TEST_SOURCE = Pattern.compile("/(src/test|testing/src/main)/java/.*\\.java$");

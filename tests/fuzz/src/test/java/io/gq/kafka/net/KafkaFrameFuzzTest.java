@@ -122,6 +122,7 @@ public final class KafkaFrameFuzzTest {
                                 new PendingLogins(),
                                 new ClientConnections(InstantSource.system()),
                                 Quotas.unmetered(() -> 0),
+                                new FileSender(() -> 0, KafkaMetrics.NONE),
                                 KafkaMetrics.NONE),
                         APIS,
                         new KafkaListener("kafka", address, address, Optional.empty(), limits),

@@ -4,6 +4,7 @@ import static io.gq.it.kafka.KafkaTestBroker.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.client.GqClient;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.it.cluster.ClusterFixture;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fetches of both protocols, from a broker in which Netty's leak detector tracks every buffer. */
 @Tag("node")
@@ -69,17 +72,18 @@ class FetchBuffersTest {
     /** The detector reports a buffer at the first allocation after its collection. */
     @AfterEach
     void checkThatEveryBufferIsReleased() {
-        await().until(() -> lentBytes() == 0);
+        await().until(() -> lentBytes() == 0 && openFiles() == 0);
         assertThat(broker.liveObjects()).containsKey("io.netty.util.ResourceLeakDetector$DefaultResourceLeak");
         readOtherTopic();
         assertThat(broker.output()).doesNotContain("LEAK:");
     }
 
-    @Test
-    void shouldKeepTheResponseOfAStalledConsumerIntactWhileItsTopicIsDeleted() {
-        RecordRequests topic = create("stalled", PARTITIONS, 's');
-        try (RawKafkaClient stalled = stall(topic)) {
-            get(admin.deleteTopics(List.of("stalled")).all());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheResponseOfAStalledConsumerIntactWhileItsTopicIsDeleted(boolean sendfile) {
+        RecordRequests topic = create("stalled-" + sendfile, PARTITIONS, 's');
+        try (RawKafkaClient stalled = stall(topic, sendfile)) {
+            get(admin.deleteTopics(List.of(topic.topic())).all());
             IntStream.range(0, 20).forEach(i -> readOtherTopic());
 
             List<PartitionData> partitions =
@@ -88,9 +92,65 @@ class FetchBuffersTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReleaseTheResponseOfAConsumerThatDisconnects(boolean sendfile) {
+        stall(create("disconnected-" + sendfile, PARTITIONS, 'd'), sendfile).close();
+    }
+
     @Test
-    void shouldReleaseTheResponseOfAConsumerThatDisconnects() {
-        stall(create("disconnected", PARTITIONS, 'd')).close();
+    void shouldStartNoFurtherFetchOfAStalledConsumer() {
+        RecordRequests topic = create("pipelined", PARTITIONS, 'p');
+        try (RawKafkaClient stalled = stall(topic, true)) {
+            stalled.send(topic.fetch(new long[PARTITIONS]), 12);
+
+            await().during(Duration.ofMillis(500)).until(() -> openFiles() == PARTITIONS);
+        }
+    }
+
+    @Test
+    void shouldSendNoMarkersAndNoOpenOrAbortedRecordsFromFiles() {
+        RecordRequests topic = create("transactions", 1, 'a');
+        setSendfile(true);
+        try (var producer = TextClients.producer(cluster.kafkaBootstrap(), Map.of("transactional.id", "t"));
+                RawKafkaClient client = new RawKafkaClient(broker.kafkaAddress())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            get(producer.send(new ProducerRecord<>(topic.topic(), "b".repeat(RECORD_BYTES))));
+            assertThat(letters(client, topic, true)).isEqualTo("a");
+
+            producer.abortTransaction();
+            producer.beginTransaction();
+            get(producer.send(new ProducerRecord<>(topic.topic(), "c".repeat(RECORD_BYTES))));
+            producer.commitTransaction();
+            produce(topic.topic(), 1, 'd');
+
+            assertThat(letters(client, topic, true)).isEqualTo("acd");
+            assertThat(letters(client, topic, false)).isEqualTo("abcd");
+        }
+    }
+
+    /** Reads partition 0 to its end. Returns each batch's letter, or an exclamation mark for a control batch. */
+    private static String letters(RawKafkaClient client, RecordRequests topic, boolean committed) {
+        StringBuilder letters = new StringBuilder();
+        for (long offset = 0, previous = -1; offset > previous; ) {
+            previous = offset;
+            FetchRequestData fetch = topic.fetch(offset).setIsolationLevel((byte) (committed ? 1 : 0));
+            fetch.topics().get(0).partitions().get(0).setPartitionMaxBytes(4 << 20);
+            PartitionData partition = client.call(fetch, 12, FetchResponseData.class)
+                    .responses()
+                    .get(0)
+                    .partitions()
+                    .get(0);
+            for (var batch : ((MemoryRecords) partition.records()).batches()) {
+                letters.append(
+                        batch.isControlBatch()
+                                ? '!'
+                                : (char) batch.iterator().next().value().get());
+                offset = batch.nextOffset();
+            }
+        }
+        return letters.toString();
     }
 
     @Test
@@ -127,11 +187,33 @@ class FetchBuffersTest {
     }
 
     /** Leaves a response unread that is larger than the sockets' buffers. */
-    private static RawKafkaClient stall(RecordRequests topic) {
+    private static RawKafkaClient stall(RecordRequests topic, boolean sendfile) {
+        setSendfile(sendfile);
         RawKafkaClient client = new RawKafkaClient(broker.kafkaAddress());
+        if (sendfile) {
+            awaitSendfile(client, topic);
+        }
         client.send(topic.fetch(new long[PARTITIONS]), 12);
-        await().during(Duration.ofMillis(300)).until(() -> lentBytes() > PARTITIONS * RECORD_BYTES);
+        await().during(Duration.ofMillis(300))
+                .until(() -> sendfile ? openFiles() == PARTITIONS : lentBytes() > PARTITIONS * RECORD_BYTES);
         return client;
+    }
+
+    /** On a busy machine, an earlier call may have been slow enough to pause it. */
+    private static void awaitSendfile(RawKafkaClient client, RecordRequests topic) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            double sent = metric("gq_kafka_sendfile_bytes_total");
+            double slow = metric("gq_kafka_sendfile_slow_calls_total");
+            client.call(topic.fetch(0), 12, FetchResponseData.class);
+            return metric("gq_kafka_sendfile_bytes_total") > sent
+                    && metric("gq_kafka_sendfile_slow_calls_total") == slow;
+        });
+    }
+
+    private static void setSendfile(boolean enabled) {
+        try (GqClient client = cluster.connect()) {
+            client.admin().alterConfig(List.of(), Map.of("fetch.sendfile", String.valueOf(enabled)), List.of());
+        }
     }
 
     private static void readOtherTopic() {
@@ -166,7 +248,15 @@ class FetchBuffersTest {
     }
 
     private static double lentBytes() {
-        return broker.metric("gq_fetch_buffer_bytes").orElseThrow();
+        return metric("gq_fetch_buffer_bytes");
+    }
+
+    private static double openFiles() {
+        return metric("gq_fetch_open_files");
+    }
+
+    private static double metric(String name) {
+        return broker.metric(name).orElseThrow();
     }
 
     private static RecordRequests create(String name, int partitions, char letter) {
