@@ -22,10 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class NioStorageFiles implements StorageFiles {
 
     /**
-     * Of an array that is read or written at a time: the JDK copies it by way of memory outside the heap, and the thread keeps as much as it
+     * Of an array that is read at a time: the JDK copies it by way of memory outside the heap, and the thread keeps as much as it
      * ever needed.
      */
-    private static final int SLICE_BYTES = 64 << 10;
+    private static final int READ_SLICE_BYTES = 64 << 10;
+
+    /** Few threads write, and the page cache takes larger writes with a fifth less CPU time. */
+    private static final int WRITE_SLICE_BYTES = 256 << 10;
 
     @Override
     public StorageFile open(Path path) throws IOException {
@@ -131,10 +134,10 @@ public final class NioStorageFiles implements StorageFiles {
     }
 
     /** Runs with a buffer whose limit lets no more than a slice through. */
-    private static long sliced(ByteBuffer buffer, Transfer transfer) throws IOException {
+    private static long sliced(ByteBuffer buffer, int sliceBytes, Transfer transfer) throws IOException {
         int limit = buffer.limit();
         if (!buffer.isDirect()) {
-            buffer.limit(Math.min(limit, buffer.position() + SLICE_BYTES));
+            buffer.limit(Math.min(limit, buffer.position() + sliceBytes));
         }
         try {
             return transfer.run();
@@ -164,7 +167,11 @@ public final class NioStorageFiles implements StorageFiles {
             int start = dst.position();
             try {
                 while (dst.hasRemaining()
-                        && sliced(dst, () -> reading(from -> from.read(dst, position + dst.position() - start))) >= 0) {
+                        && sliced(
+                                        dst,
+                                        READ_SLICE_BYTES,
+                                        () -> reading(from -> from.read(dst, position + dst.position() - start)))
+                                >= 0) {
                     // until it is full or the file ends
                 }
             } catch (IOException e) {
@@ -210,7 +217,7 @@ public final class NioStorageFiles implements StorageFiles {
             try {
                 while (src.hasRemaining()) {
                     long from = at;
-                    at += sliced(src, () -> channel.write(src, from));
+                    at += sliced(src, WRITE_SLICE_BYTES, () -> channel.write(src, from));
                 }
             } catch (IOException e) {
                 throw failed("write at " + at, e);

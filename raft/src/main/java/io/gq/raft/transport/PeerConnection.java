@@ -151,7 +151,7 @@ final class PeerConnection extends FrameReader {
         suspended.heard();
         switch (kind) {
             case Frame.APPEND -> {
-                AppendEntriesRequestProto request = Frame.decode(AppendEntriesRequestProto.parser(), body);
+                AppendEntriesRequestProto request = AppendDecoder.decode(body);
                 if (isForUs(call, request.getServerRequest())) {
                     if (sender == null) {
                         ByteString leader = request.getServerRequest().getRequestorId();
