@@ -209,6 +209,9 @@ append:
   # While an entry is in flight, the next one waits until it reaches this size or nothing is in flight, because every
   # entry has a fixed cost. 0 disables the wait.
   entry_bytes_min: 512KB
+  # How long the next entry of a partition that receives bulk data may wait for the producers that were just acknowledged. It waits
+  # no longer than the last commit took, and only below entry_bytes_min. 0 disables the wait.
+  linger_max: 10ms
   # Maximum number of batches per entry. At most 4096.
   entry_batches_max: 4096
   # Maximum number of uncommitted entries per partition. raft.pending_bytes_max must be large enough for this many

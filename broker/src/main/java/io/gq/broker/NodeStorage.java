@@ -170,7 +170,8 @@ final class NodeStorage {
                                         .filter(found -> state.tenants()
                                                 .isFull(found.topic().name()))
                                         .isPresent()),
-                        tiers),
+                        tiers,
+                        () -> runtime.live().current().append().lingerMax()),
                 state.peers(),
                 snapshots,
                 state.images(),

@@ -31,6 +31,7 @@ public final class LiveConfig {
 
     /** Every user of these settings must read them through {@link #current} or subscribe with {@link #onChange}. */
     public static final Set<String> DYNAMIC = Set.of(
+            "append.linger_max",
             "balance.delay",
             "balance.enabled",
             "balance.interval",

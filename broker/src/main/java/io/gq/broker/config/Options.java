@@ -87,6 +87,7 @@ final class Options {
                 s.section(() -> new AppendConfig(
                         s.size("append.entry_bytes_max", "1MB"),
                         s.size("append.entry_bytes_min", "512KB"),
+                        s.duration("append.linger_max", "10ms"),
                         s.integer("append.entry_batches_max", 4096),
                         s.integer("append.entries_in_flight_max", 8),
                         s.size("append.inline_bytes_max", "4KB"),

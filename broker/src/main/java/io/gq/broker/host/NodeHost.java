@@ -21,6 +21,7 @@ import io.gq.core.io.StorageFiles;
 import io.gq.core.store.StateStore;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.leader.append.AppenderConfig;
+import io.gq.partition.leader.append.Linger;
 import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.machine.CheckpointScheduler;
@@ -116,7 +117,8 @@ public final class NodeHost implements AutoCloseable {
             TableMemory tableMemory,
             PartitionMetrics metrics,
             DelayedDispatcher.Outside deliveries,
-            TierStorage tiers) {}
+            TierStorage tiers,
+            Supplier<Duration> lingerMax) {}
 
     private final DiskCalls diskCalls;
     private final StateStore store;
@@ -180,7 +182,7 @@ public final class NodeHost implements AutoCloseable {
                                     env.files(), flusher(durability, env), store, checkpoints, env.metrics()),
                             images,
                             configInForce,
-                            settings(config),
+                            settings(config, env),
                             env.clock(),
                             env.deliveries(),
                             env.tiers(),
@@ -461,7 +463,7 @@ public final class NodeHost implements AutoCloseable {
                 .withLog(controller.segmentBytes(), s.controllerSnapshotEntries(), controller.laggingEntriesMax());
     }
 
-    private static PartitionMachines.NodeSettings settings(BrokerConfig config) {
+    private static PartitionMachines.NodeSettings settings(BrokerConfig config, Environment env) {
         StorageConfig storage = config.storage();
         return new PartitionMachines.NodeSettings(
                 storage.preallocateBytes().toIntExact(),
@@ -477,7 +479,8 @@ public final class NodeHost implements AutoCloseable {
                         config.append().entryBatchesMax(),
                         config.append().entriesInFlightMax(),
                         config.append().inlineBytesMax().toIntExact(),
-                        config.append().queueBytesMax().bytes()));
+                        config.append().queueBytesMax().bytes()),
+                new Linger.Settings(env.lingerMax(), env.nanoClock(), env.scheduler()));
     }
 
     /** With files too large to fill by one entry, trimmed payload waits until they fill by themselves. */

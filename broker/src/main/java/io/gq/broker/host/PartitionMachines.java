@@ -19,6 +19,7 @@ import io.gq.core.replication.StateMachine;
 import io.gq.core.store.StateStore;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.append.AppenderConfig;
+import io.gq.partition.leader.append.Linger;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.leader.half.HalfMessageLeader;
@@ -44,6 +45,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the machines of this node's partitions, gives them their settings, and disposes of their files. */
 public final class PartitionMachines implements StateMachineFactory, PayloadExamination {
@@ -59,7 +61,8 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
             long producerExpiryMs,
             int producersMax,
             int trimBytes,
-            AppenderConfig appender) {}
+            AppenderConfig appender,
+            Linger.@Nullable Settings linger) {}
 
     private final Path directory;
     private final StorageFiles files;
@@ -157,7 +160,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
         CommitWaiters waiters = new CommitWaiters();
         machine.onHighWatermark(highWatermark -> waiters.wake());
         PartitionAppender appender =
-                new PartitionAppender(machine, group, settings.appender(), clock, factory.metrics());
+                new PartitionAppender(machine, group, settings.appender(), clock, settings.linger(), factory.metrics());
         LeaderContext leader = new LeaderContext(machine, group, clock);
         return new HostedPartition(
                 group.id(),

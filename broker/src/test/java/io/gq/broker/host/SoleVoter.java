@@ -75,7 +75,7 @@ final class SoleVoter {
                 images,
                 topic -> TopicConfig.inForce(
                         topic.config(), ControllerConfig.defaults().topicDefaults()),
-                new PartitionMachines.NodeSettings(4096, 1 << 20, 60_000, 100, 0, AppenderConfig.DEFAULT),
+                new PartitionMachines.NodeSettings(4096, 1 << 20, 60_000, 100, 0, AppenderConfig.DEFAULT, null),
                 Clock.systemUTC(),
                 new DelayedDispatcher.Outside(
                         OptionalLong::empty, new CronCalendar(), Runnable::run, null, any -> false),

@@ -44,6 +44,7 @@ final class AppendPipeline {
     private final PartitionMetrics metrics;
     private final Deduplication deduplication;
     private final AppendLimits limits;
+    private final @Nullable Linger linger;
     private final List<AppendCompanion> companions = new CopyOnWriteArrayList<>();
     private final Runnable unsubscribe;
 
@@ -57,12 +58,14 @@ final class AppendPipeline {
             ReplicatedGroup group,
             AppenderConfig config,
             InstantSource clock,
+            Linger.@Nullable Settings lingering,
             PartitionMetrics metrics) {
         this.machine = machine;
         this.group = group;
         this.config = config;
         this.clock = clock;
         this.metrics = metrics;
+        this.linger = lingering == null ? null : new Linger(lingering, this::endLinger);
         this.limits = new AppendLimits(machine);
         this.deduplication = new Deduplication(machine, clock);
         this.unsubscribe = machine.onLeadership(new LeadershipListener() {
@@ -234,7 +237,7 @@ final class AppendPipeline {
             int inFlight;
             synchronized (lock) {
                 AppendSession s = session;
-                if (proposing || s == null || s.isBroken() || !s.isDue(config)) {
+                if (proposing || s == null || s.isBroken() || !s.isDue(config) || lingers(s)) {
                     return;
                 }
                 entry = s.next(config, clock.millis(), machine);
@@ -243,6 +246,9 @@ final class AppendPipeline {
                 }
                 inFlight = s.inFlight();
                 proposing = true;
+                if (linger != null) {
+                    linger.proposed();
+                }
             }
             Attachments attachments = new Attachments(machine, companions);
             CompletableFuture<Outcome> answer;
@@ -261,6 +267,17 @@ final class AppendPipeline {
         }
     }
 
+    private boolean lingers(AppendSession s) {
+        return linger != null && s.hasRoomToLinger(config) && linger.holds(s.waitingBatches());
+    }
+
+    private void endLinger() {
+        synchronized (lock) {
+            Objects.requireNonNull(linger).end();
+        }
+        propose();
+    }
+
     /** A journaled payload needs no sync of its own either, and does not fill the Raft log. */
     private int inlineBytesMax() {
         return machine.features().has(Feature.JOURNALED_PAYLOADS) ? 0 : config.inlineBytesMax();
@@ -275,6 +292,9 @@ final class AppendPipeline {
         synchronized (lock) {
             AppendSession s = entry.session();
             s.answered(entry);
+            if (linger != null && cause == null && s.inFlight() == 0) {
+                linger.committed(entry, s);
+            }
             if (cause != null && !s.isBroken()) {
                 givenUp = s.breakOff();
                 LOG.info(

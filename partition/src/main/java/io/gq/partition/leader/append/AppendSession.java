@@ -170,6 +170,18 @@ final class AppendSession {
                         && fitsInFlight(config));
     }
 
+    int waitingBatches() {
+        return waiting.size();
+    }
+
+    /** Whether something waits that is neither worth an entry yet, nor the end of a transaction. */
+    boolean hasRoomToLinger(AppenderConfig config) {
+        return !waiting.isEmpty()
+                && !waiting.getLast().isMarker()
+                && waitingBytes < config.entryBytesMin()
+                && waiting.size() < config.entryBatchesMax();
+    }
+
     /** A large batch takes the place of several entries, so that Raft's limit on pending bytes need not grow with it. */
     private boolean fitsInFlight(AppenderConfig config) {
         long next = waiting.isEmpty() ? 0 : waiting.peek().sizeInBytes();

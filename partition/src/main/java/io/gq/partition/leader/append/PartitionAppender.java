@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts batches for a partition that this node leads. It decides how each kind of batch is deduplicated and checked, and passes it to
@@ -39,16 +40,27 @@ public final class PartitionAppender implements AutoCloseable {
     private final AppendPipeline pipeline;
     private final TransactionalAppender transactional;
 
+    /** Without a {@link Linger}. */
     public PartitionAppender(
             PartitionStateMachine machine,
             ReplicatedGroup group,
             AppenderConfig config,
             InstantSource clock,
             PartitionMetrics metrics) {
+        this(machine, group, config, clock, null, metrics);
+    }
+
+    public PartitionAppender(
+            PartitionStateMachine machine,
+            ReplicatedGroup group,
+            AppenderConfig config,
+            InstantSource clock,
+            Linger.@Nullable Settings linger,
+            PartitionMetrics metrics) {
         this.machine = machine;
         this.group = group;
         this.limits = new AppendLimits(machine);
-        this.pipeline = new AppendPipeline(machine, group, config, clock, metrics);
+        this.pipeline = new AppendPipeline(machine, group, config, clock, linger, metrics);
         this.transactional = new TransactionalAppender(pipeline);
     }
 
