@@ -52,7 +52,7 @@ public final class GroupCoordinator {
     private final Supplier<TopicCatalog> catalog;
     private final Features features;
     private final LongSupplier nanoTime;
-    private final ListeningClock listening;
+    private final PauseGrace grace;
     private final ShardWriter writer;
     private final Sessions sessions;
     private final Heartbeats heartbeats;
@@ -94,14 +94,14 @@ public final class GroupCoordinator {
         this.features = () -> catalog.get().features().level();
         this.nanoTime = nanoTime;
         this.writer = new ShardWriter(machine, log, features, this::logTimeMs, random, snapshotBytesMin);
-        this.listening = new ListeningClock(nanoTime);
-        this.sessions = new Sessions(listening);
+        this.grace = new PauseGrace(nanoTime);
+        this.sessions = new Sessions(nanoTime);
         this.handovers = new Handovers(metrics, nanoTime);
         this.heartbeats = new Heartbeats(machine, writer, sessions, scheduler);
         this.plans = new Plans(machine, writer, catalog, scheduler, () -> leading != null);
         this.classic = new ClassicGroups(machine, machine::timeMs, features, writer, sessions, scheduler, random);
-        this.consumers = new ConsumerHeartbeats(machine, writer, sessions, catalog, listening);
-        this.shares = new ShareGroups(machine, catalog, listening);
+        this.consumers = new ConsumerHeartbeats(machine, writer, sessions, catalog, nanoTime);
+        this.shares = new ShareGroups(machine, catalog, nanoTime);
         this.deletion = new OffsetDeletion(writer);
         this.transactions = new TransactionCoordinator(machine, writer, log, catalog, cluster, scheduler);
         this.transactionalOffsets =
@@ -163,6 +163,7 @@ public final class GroupCoordinator {
         shares.clear();
         handovers.begin(machine.groups());
         leading = new LogTime(machine.timeMs(), nanoTime.getAsLong());
+        grace.reset();
         classic.lead();
         transactions.checkActive(logTimeMs());
         deletion.purgeDeletedTopics(machine.groups(), catalog.get());
@@ -192,9 +193,11 @@ public final class GroupCoordinator {
         if (leading == null) {
             return;
         }
-        listening.tick();
-        shares.expireSessions();
         transactions.checkActive(logTimeMs());
+        if (!grace.tick()) {
+            return;
+        }
+        shares.expireSessions();
         for (Sessions.Silent silent : sessions.expired()) {
             Sessions.Key key = silent.key();
             machine.group(key.group())

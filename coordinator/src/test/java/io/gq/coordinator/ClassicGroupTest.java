@@ -122,7 +122,8 @@ class ClassicGroupTest {
         assertThat(first.generation()).isEqualTo(generation);
 
         second.freeze();
-        shard.scheduler.advance(SimulatedClassicMember.SESSION.plus(SOON));
+        shard.pause(SimulatedClassicMember.SESSION);
+        shard.scheduler.advance(SOON.multipliedBy(2));
         assertThat(first.reading).hasSize(SimulatedClassicMember.PARTITIONS);
     }
 
