@@ -49,7 +49,7 @@ record RowResult(Row row, List<Pair> pairs, List<Double> floors, Optional<String
 
     /** Empty where nothing was measured. */
     Optional<Boolean> met() {
-        if (pairs.isEmpty()) {
+        if (pairs.isEmpty() || (row.target().isEmpty() && row.limit().isEmpty())) {
             return Optional.empty();
         }
         boolean ratioMet =
