@@ -2,8 +2,10 @@ package io.gq.partition.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.Feature;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
+import io.gq.partition.leader.append.AppendCompanion;
 import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.Linger;
 import io.gq.partition.leader.append.PartitionAppender;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,7 @@ class LingerTest {
 
     @BeforeEach
     void lead() {
+        group.machine.observe(() -> Feature.LEVEL_KNOWN);
         group.lead();
         group.applyAtOnce = false;
     }
@@ -72,6 +76,33 @@ class LingerTest {
         assertThat(batchesPerEntry()).containsExactly(1);
 
         scheduler.advance(Duration.ofMillis(1));
+        assertThat(batchesPerEntry()).containsExactly(1, 4);
+    }
+
+    @Test
+    void shouldNotDelayATransactionsMarker() {
+        send(2, BULK);
+        appends.add(appender.appendMarker(7, 1, true));
+        send(3, BULK);
+        commitAfter(COMMIT);
+
+        assertThat(batchesPerEntry()).containsExactly(1, 5);
+    }
+
+    @Test
+    void shouldNotDelayThePartitionOfAQueue() {
+        appender.accompany(new AppendCompanion() {
+            @Override
+            public @Nullable Attachment attach(Tail tail) {
+                return null;
+            }
+
+            @Override
+            public void afterAppend() {}
+        });
+        send(5, BULK);
+        commitAfter(COMMIT);
+
         assertThat(batchesPerEntry()).containsExactly(1, 4);
     }
 

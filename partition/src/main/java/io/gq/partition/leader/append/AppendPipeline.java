@@ -267,8 +267,9 @@ final class AppendPipeline {
         }
     }
 
+    /** A queue would start an entry of its own meanwhile, which keeps the append from carrying its deliveries. */
     private boolean lingers(AppendSession s) {
-        return linger != null && s.hasRoomToLinger(config) && linger.holds(s.waitingBatches());
+        return linger != null && companions.isEmpty() && s.hasRoomToLinger(config) && linger.holds(s.waitingBatches());
     }
 
     private void endLinger() {

@@ -47,6 +47,7 @@ final class AppendSession {
     private long nextOffset;
     private long bytes;
     private long waitingBytes;
+    private int waitingMarkers;
     private long lastTimestampMs;
     private boolean broken;
 
@@ -148,6 +149,7 @@ final class AppendSession {
         }
         bytes += batch.sizeInBytes();
         waitingBytes += batch.sizeInBytes();
+        waitingMarkers += batch.isMarker() ? 1 : 0;
         if (batch.content() != null) {
             contents.put(batch.content(), batch);
         }
@@ -177,7 +179,7 @@ final class AppendSession {
     /** Whether something waits that is neither worth an entry yet, nor the end of a transaction. */
     boolean hasRoomToLinger(AppenderConfig config) {
         return !waiting.isEmpty()
-                && !waiting.getLast().isMarker()
+                && waitingMarkers == 0
                 && waitingBytes < config.entryBytesMin()
                 && waiting.size() < config.entryBatchesMax();
     }
@@ -205,6 +207,7 @@ final class AppendSession {
                                 && nextOffset - baseOffset + waiting.peek().offsets() <= Integer.MAX_VALUE))) {
             WaitingBatch batch = waiting.remove();
             batches.add(batch);
+            waitingMarkers -= batch.isMarker() ? 1 : 0;
             commandBytes += batch.commandBytes();
             entryBytes += batch.sizeInBytes();
             nextOffset += batch.offsets();
@@ -244,6 +247,7 @@ final class AppendSession {
         List<WaitingBatch> givenUp = new ArrayList<>(waiting);
         waiting.clear();
         waitingBytes = 0;
+        waitingMarkers = 0;
         givenUp.forEach(this::forget);
         return givenUp;
     }
