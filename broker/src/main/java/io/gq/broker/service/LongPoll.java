@@ -153,8 +153,9 @@ final class LongPoll {
         List<NotLocalException> loads = new ArrayList<>(0);
         boolean chosen = false;
         try {
-            List<Fetched> fetched =
-                    readAll(result == null ? ByteBuffer::allocate : spaces.lend(read, query.acceptsFiles()), loads);
+            List<Fetched> fetched = readAll(
+                    result == null ? ByteBuffer::allocate : spaces.lend(read, query.acceptsFiles(), query.bytesMin()),
+                    loads);
             if (ends(fetched, !loads.isEmpty())) {
                 chosen = completing.compareAndSet(false, true);
                 if (chosen) {

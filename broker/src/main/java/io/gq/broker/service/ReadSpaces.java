@@ -45,8 +45,8 @@ public final class ReadSpaces {
     }
 
     /** What the result provides is valid until the loan closes. */
-    ReadSpace lend(BufferLoan loan, boolean acceptsFiles) {
-        return new Lent(loan, acceptsFiles && sendsFiles.getAsBoolean());
+    ReadSpace lend(BufferLoan loan, boolean acceptsFiles, int bytesMin) {
+        return new Lent(loan, acceptsFiles && sendsFiles.getAsBoolean(), bytesMin);
     }
 
     /** Not on an event loop: closing the last descriptor of a deleted segment frees its blocks. */
@@ -71,8 +71,10 @@ public final class ReadSpaces {
     private final class Lent implements ReadSpace, ReadSpace.OpenFiles {
         private final BufferLoan loan;
         private final boolean withFiles;
+        private final int bytesMin;
 
-        Lent(BufferLoan loan, boolean withFiles) {
+        Lent(BufferLoan loan, boolean withFiles, int bytesMin) {
+            this.bytesMin = bytesMin;
             this.loan = loan;
             this.withFiles = withFiles;
         }
@@ -85,6 +87,11 @@ public final class ReadSpaces {
         @Override
         public @Nullable OpenFiles files() {
             return withFiles ? this : null;
+        }
+
+        @Override
+        public int bytesMin() {
+            return bytesMin;
         }
 
         @Override

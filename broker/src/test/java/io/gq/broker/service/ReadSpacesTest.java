@@ -28,7 +28,7 @@ class ReadSpacesTest {
     void shouldLimitTheOpenFilesUntilTheirLoanCloses() throws IOException {
         try (StorageFile file = new NioStorageFiles().open(directory.resolve("segment"))) {
             BufferLoan loan = new BufferLoan();
-            OpenFiles files = requireNonNull(spaces.lend(loan, true).files());
+            OpenFiles files = requireNonNull(spaces.lend(loan, true, 1).files());
             FileChannel first = requireNonNull(files.open(file, 0));
             assertThat(files.open(file, 0)).isNull();
 
@@ -46,7 +46,7 @@ class ReadSpacesTest {
                 BufferLoan loan = new BufferLoan()) {
             Files.delete(path);
 
-            assertThat(requireNonNull(spaces.lend(loan, true).files()).open(file, 0))
+            assertThat(requireNonNull(spaces.lend(loan, true, 1).files()).open(file, 0))
                     .isNull();
             assertThat(spaces.openFiles()).isZero();
         }
@@ -54,8 +54,8 @@ class ReadSpacesTest {
 
     @Test
     void shouldOfferFilesOnlyIfTheReaderAndTheSettingAllowIt() {
-        assertThat(spaces.lend(new BufferLoan(), false).files()).isNull();
+        assertThat(spaces.lend(new BufferLoan(), false, 1).files()).isNull();
         enabled = false;
-        assertThat(spaces.lend(new BufferLoan(), true).files()).isNull();
+        assertThat(spaces.lend(new BufferLoan(), true, 1).files()).isNull();
     }
 }

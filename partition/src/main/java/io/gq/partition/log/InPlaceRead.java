@@ -33,13 +33,18 @@ record InPlaceRead(FileRange range, long nextOffset) {
             return null;
         }
         BatchCursor end = new BatchCursor(segment, lastEntry(segment.index(), rows, limit, toOffset), segment.bytes());
-        while (end.position() < limit
+        while (end.offset() < toOffset // an uncommitted entry can be cut at any time, and would then look corrupt
+                && end.position() < limit
                 && end.position() + end.header().sizeInBytes() <= limit
                 && end.header().nextOffset() <= toOffset) {
             end.advance();
         }
         long bytes = end.position() - position;
-        FileChannel file = bytes < CheckedRanges.BYTES_MIN ? null : files.open(segment.file(), range.checkedMs());
+        boolean copyHasMore = end.offset() < toOffset && limit < Math.min(position + bytesMax, segment.bytes());
+        if (bytes < Math.max(CheckedRanges.BYTES_MIN, copyHasMore ? files.bytesMin() : 0)) {
+            return null;
+        }
+        FileChannel file = files.open(segment.file(), range.checkedMs());
         return file == null ? null : new InPlaceRead(new FileRange(file, position, (int) bytes), end.offset());
     }
 

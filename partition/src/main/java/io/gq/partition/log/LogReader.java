@@ -155,7 +155,7 @@ public final class LogReader {
             LogSegment segment, BatchCursor cursor, int bytesMax, long highWatermark, ReadSpace space, long inPlaceEnd)
             throws IOException {
         long position = cursor.position();
-        // A read from memory may run on an event loop, which must not open files.
+        // Recent batches are usually read on an event loop, and partly from memory.
         ReadSpace.OpenFiles files =
                 cursor.offset() >= inPlaceEnd || segment.isRecent(cursor.offset()) ? null : space.files();
         InPlaceRead inPlace = files == null

@@ -22,6 +22,9 @@ public interface ReadSpace {
 
         long nowMs();
 
+        /** The reader prefers a copy to a range that is shorter than both this and that copy. */
+        int bytesMin();
+
         /** As {@link StorageFile#openForSending}, but also returns null instead of failing. */
         @Nullable
         FileChannel open(StorageFile file, long unchangedSinceMs);

@@ -7,12 +7,14 @@ import io.gq.core.BrokerException;
 import io.gq.core.io.FileRange;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.io.StorageFile;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordBatches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,13 +41,25 @@ class InPlaceReadTest implements ReadSpace, ReadSpace.OpenFiles {
     private final List<FileChannel> opened = new ArrayList<>();
     private final long startMs = System.currentTimeMillis();
     private long nowMs = startMs;
+    private int bytesMin = 1;
+    private Runnable beforeRead = () -> {};
     private LogHarness harness;
 
     @BeforeEach
     void open(@TempDir Path directory) throws Exception {
-        harness = new LogHarness(new NioStorageFiles(), directory);
+        harness = new LogHarness(watched(StorageFiles.class, new NioStorageFiles()), directory);
         harness.config = new LogConfig(2 << 20, Long.MAX_VALUE, 0, 0, true);
         harness.restart();
+    }
+
+    private <T> T watched(Class<T> type, T target) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+            if (method.getName().equals("read")) {
+                beforeRead.run();
+            }
+            Object result = method.invoke(target, args);
+            return result instanceof StorageFile file ? watched(StorageFile.class, file) : result;
+        }));
     }
 
     @AfterEach
@@ -110,6 +125,33 @@ class InPlaceReadTest implements ReadSpace, ReadSpace.OpenFiles {
         harness.commit();
 
         assertThat(read().bytes()).isLessThan(harness.log.reader().read(0, ALL).bytes());
+    }
+
+    @Test
+    void shouldCopyIfOnlyThatReachesTheReadersMinimum() {
+        append(batch(LARGE));
+        bytesMin = 2 * LARGE;
+        assertThat(read().file()).as("the log ends there").isNotNull();
+
+        append(empty());
+        append(batch(LARGE));
+        assertThat(read().bytes()).isGreaterThan(bytesMin);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    void shouldNotMistakeAnEntryThatIsCutMeanwhileForCorruption(int cutAtRead) {
+        append(batch(LARGE));
+        harness.write(batch(LARGE)).join();
+        AtomicInteger reads = new AtomicInteger();
+        beforeRead = () -> {
+            if (reads.incrementAndGet() == cutAtRead) {
+                harness.truncate(1);
+            }
+        };
+
+        assertThat(read().nextOffset()).isEqualTo(1);
+        assertThat(harness.damages).isEmpty();
     }
 
     @Test
@@ -207,6 +249,11 @@ class InPlaceReadTest implements ReadSpace, ReadSpace.OpenFiles {
     @Override
     public OpenFiles files() {
         return this;
+    }
+
+    @Override
+    public int bytesMin() {
+        return bytesMin;
     }
 
     @Override
