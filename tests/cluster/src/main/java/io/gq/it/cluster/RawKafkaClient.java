@@ -25,6 +25,9 @@ import org.apache.kafka.common.requests.RequestUtils;
 public final class RawKafkaClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 60_000;
 
+    /** Fixed, because the kernel otherwise enlarges it until it holds a whole response that a test leaves unread. */
+    private static final int RECEIVE_BUFFER_BYTES = 256 << 10;
+
     private final Socket socket = new Socket();
     private final Deque<RequestHeaderData> inFlight = new ArrayDeque<>();
     private final Set<RoundTrip> roundTrips = new HashSet<>();
@@ -37,6 +40,7 @@ public final class RawKafkaClient implements AutoCloseable {
         int colon = address.lastIndexOf(':');
         try {
             socket.setTcpNoDelay(true);
+            socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
             socket.setSoTimeout(TIMEOUT_MS);
             socket.connect(
                     new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),
