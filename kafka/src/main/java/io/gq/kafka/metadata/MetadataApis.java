@@ -17,6 +17,7 @@ import io.gq.kafka.api.TopicLookup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -120,11 +121,11 @@ public final class MetadataApis {
     }
 
     private CompletableFuture<MetadataResponseData> byIds(RequestContext context, List<Uuid> ids) {
-        List<String> names = new ArrayList<>();
+        Map<String, Uuid> named = new LinkedHashMap<>();
         List<MetadataResponseTopic> failed = new ArrayList<>();
         for (Uuid id : ids) {
             try {
-                names.add(env.topics().spec(context.principal(), id).name());
+                named.put(env.topics().spec(context.principal(), id).name(), id);
             } catch (BrokerException e) {
                 failed.add(new MetadataResponseTopic()
                         .setName(null)
@@ -132,7 +133,10 @@ public final class MetadataApis {
                         .setErrorCode(KafkaErrors.of(e).code()));
             }
         }
-        return byNames(context, names).thenApply(response -> {
+        return byNames(context, List.copyOf(named.keySet())).thenApply(response -> {
+            response.topics().stream()
+                    .filter(topic -> topic.topicId().equals(Uuid.ZERO_UUID))
+                    .forEach(topic -> topic.setTopicId(named.get(topic.name())));
             response.topics().addAll(failed);
             return response;
         });
@@ -201,11 +205,13 @@ public final class MetadataApis {
             response.topics().add(result);
             try {
                 TopicDescription topic = require(topics, name);
-                result.setTopicId(TopicLookup.uuid(topic.id()));
                 if (isBeingCreated(topic)) {
+                    // Without its id, because the Java consumer resets a recreated topic's epochs only if a new id
+                    // comes with partitions.
                     result.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
                     continue;
                 }
+                result.setTopicId(TopicLookup.uuid(topic.id()));
                 for (TopicDescription.Partition described : topic.partitions()) {
                     ClusterView.Partition partition = view.partition(described);
                     if (described.leader() == null) {

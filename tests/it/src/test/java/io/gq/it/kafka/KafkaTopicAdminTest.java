@@ -12,6 +12,7 @@ import io.gq.client.admin.RouteRules;
 import io.gq.it.cluster.RawKafkaClient;
 import java.time.Duration;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -40,7 +41,7 @@ class KafkaTopicAdminTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldListNoPartitionOfANewTopicWithoutALeader(boolean allTopics) {
+    void shouldListNeitherTheIdNorAPartitionOfANewTopicWithoutALeader(boolean allTopics) {
         String topic = KafkaTestBroker.unusedName();
         var create = new CreateTopicsRequestData().setTimeoutMs(0);
         create.topics()
@@ -62,7 +63,9 @@ class KafkaTopicAdminTest {
                             () -> client.call(request, 12, MetadataResponseData.class)
                                     .topics()
                                     .find(topic),
-                            found -> found != null && found.errorCode() != Errors.LEADER_NOT_AVAILABLE.code());
+                            found -> found != null
+                                    && (found.errorCode() != Errors.LEADER_NOT_AVAILABLE.code()
+                                            || !found.topicId().equals(Uuid.ZERO_UUID)));
 
             assertThat(listed.partitions()).hasSize(8).allMatch(partition -> partition.leaderId() == 1);
         }
