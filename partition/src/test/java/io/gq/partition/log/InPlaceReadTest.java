@@ -2,6 +2,7 @@ package io.gq.partition.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.gq.core.BrokerException;
 import io.gq.core.io.FileRange;
@@ -183,15 +184,21 @@ class InPlaceReadTest implements ReadSpace, ReadSpace.OpenFiles {
         assertThat(read().file()).isNull();
     }
 
-    @Test
-    void shouldDetectWhatAnotherProgramHasCorrupted() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDetectWhatAnotherProgramHasCorrupted(boolean appendAfterwards) throws IOException {
         append(batch(LARGE));
         Path segment = harness.logFiles().get(0);
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.wrap(new byte[] {1}), LARGE / 2);
         }
         // The file system's clock may not have advanced since the append.
-        Files.setLastModifiedTime(segment, FileTime.fromMillis(System.currentTimeMillis() + 1));
+        long corruptedMs = System.currentTimeMillis() + 1;
+        Files.setLastModifiedTime(segment, FileTime.fromMillis(corruptedMs));
+        if (appendAfterwards) {
+            await().until(() -> System.currentTimeMillis() > corruptedMs + 10);
+            append(batch(LARGE));
+        }
 
         assertThatThrownBy(this::read).isInstanceOf(BrokerException.class).hasMessageContaining("checksum is wrong");
         assertThat(harness.damages).hasSize(1);
