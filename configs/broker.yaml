@@ -150,8 +150,8 @@ server:
   handshake_timeout: 5s
   # Number of threads that handle calls.
   executor_threads: 4
-  # Number of event loops, which serve gRPC, Kafka and Raft connections and run most writes. With 0, it is half the number
-  # of processors, from 1 to 8. Set it in a container that has no CPU limit, where the broker sees all of the host's processors.
+  # Number of event loops, which serve gRPC, Kafka and Raft connections and run most writes. At most 32. With 0, it is half the
+  # number of processors, from 1 to 8. Set it in a container that has no CPU limit, where the broker sees all of the host's processors.
   event_loops: 0
 
 # --- Produce and fetch ----------------------------------------------------------------------------------------------------
@@ -190,6 +190,7 @@ fetch:
   # Maximum bytes of responses waiting to be sent, per connection. Above it, fetches fail with THROTTLED.
   connection_bytes_max: 32MB
   # Maximum bytes of responses waiting to be sent, for the whole broker. Above it, fetches fail with THROTTLED.
+  # Records sent with sendfile do not count.
   process_bytes_max: 128MB
   # Maximum memory of all fetch sessions of Kafka consumers, at about 0.6KB per partition. Above it, or with 0, consumers send
   # full fetch requests.
@@ -210,7 +211,7 @@ append:
   # entry has a fixed cost. 0 disables the wait.
   entry_bytes_min: 512KB
   # How long the next entry of a partition that receives bulk data may wait for the producers that were just acknowledged. It waits
-  # no longer than the last commit took, and only below entry_bytes_min. 0 disables the wait.
+  # no longer than the last commit took, and only below entry_bytes_min. At most 100ms; 0s disables the wait.
   linger_max: 10ms
   # Maximum number of batches per entry. At most 4096.
   entry_batches_max: 4096

@@ -421,7 +421,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private ChannelFuture write(ResponseFrame frame) {
-        int bytes = frame.bytes();
+        int bytes = frame.memoryBytes();
         ChannelFuture written = frame.writeTo(channel, env.files());
         budgets.fetch().charge(bytes);
         return written.addListener(done -> budgets.fetch().release(bytes));

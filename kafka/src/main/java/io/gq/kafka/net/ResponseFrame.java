@@ -33,12 +33,12 @@ final class ResponseFrame extends ByteBufferAccessor {
     /** Each follows the part with its key as the index. */
     private final Map<Integer, FileRange> files = new HashMap<>(0);
 
-    private final int bytes;
+    private int memoryBytes;
     private int partStart;
 
     private ResponseFrame(MessageSizeAccumulator size) {
         super(ByteBuffer.allocate(Integer.BYTES + size.sizeExcludingZeroCopy()));
-        bytes = Integer.BYTES + size.totalSize();
+        memoryBytes = Integer.BYTES + size.totalSize();
     }
 
     static ResponseFrame encode(Request request, ApiMessage response) {
@@ -82,6 +82,7 @@ final class ResponseFrame extends ByteBufferAccessor {
         } else if (records instanceof FileBatches batches) {
             endPart();
             files.put(parts.size() - 1, batches.range());
+            memoryBytes -= batches.range().bytes();
         } else {
             super.writeRecords(records);
         }
@@ -92,8 +93,9 @@ final class ResponseFrame extends ByteBufferAccessor {
         partStart = buffer().position();
     }
 
-    int bytes() {
-        return bytes;
+    /** What the frame holds until it is sent. Ranges of files are limited by their number instead. */
+    int memoryBytes() {
+        return memoryBytes;
     }
 
     /** Writes the frame, once and without flushing. Its batches must stay valid until the returned future is done. */

@@ -99,6 +99,19 @@ class FetchBuffersTest {
     }
 
     @Test
+    void shouldServeOthersWhileAStalledConsumerIsSentMoreThanTheBudgetFromFiles() {
+        try (GqClient client = cluster.connect();
+                RawKafkaClient unused = stall(create("over-budget", PARTITIONS, 'b'), true)) {
+            client.admin().alterConfig(List.of(), Map.of("fetch.process_bytes_max", "4MB"), List.of());
+            try {
+                readOtherTopic();
+            } finally {
+                client.admin().alterConfig(List.of(), Map.of(), List.of("fetch.process_bytes_max"));
+            }
+        }
+    }
+
+    @Test
     void shouldStartNoFurtherFetchOfAStalledConsumer() {
         RecordRequests topic = create("pipelined", PARTITIONS, 'p');
         try (RawKafkaClient stalled = stall(topic, true)) {
