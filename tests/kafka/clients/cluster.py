@@ -75,7 +75,13 @@ class Cluster:
 
     def stored_codecs(self, topic: str) -> set[str]:
         """The codecs of partition 0. Some clients silently stop compressing if they dislike the API versions."""
-        return {header.codec for header in self.batch_headers(topic, 0)}
+        codecs: set[str] = set()
+        offset, end = 0, self.offset(topic, -1)
+        while offset < end:
+            headers = self.batch_headers(topic, offset)
+            codecs.update(header.codec for header in headers)
+            offset = headers[-1].base_offset + headers[-1].last_offset_delta + 1
+        return codecs
 
     def batch_headers(self, topic: str, offset: int) -> list[batches.Header]:
         """Fetches up to 1 MB of partition 0."""
