@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.stub.CallStreamObserver;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.grpc.stub.ServerCallStreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /** One stream of the mesh, opened or accepted. Used by the mesh's thread only. */
@@ -19,12 +20,16 @@ final class MeshLink implements ClientResponseObserver<MeshMessage, MeshMessage>
         void ended(MeshLink link, @Nullable Throwable cause);
     }
 
+    /** Asking gRPC for each message would wake its event loop once more per beacon. */
+    private static final int MESSAGES_PER_REQUEST = 32;
+
     private final Owner owner;
     private @Nullable CallStreamObserver<MeshMessage> out;
     private @Nullable NodeId node;
     private boolean greeted;
     private boolean ended;
     private long heardNanos;
+    private long received;
     private @Nullable ManagedChannel channel;
 
     /** An opened link; the stream follows in {@link #beforeStart}. */
@@ -36,9 +41,11 @@ final class MeshLink implements ClientResponseObserver<MeshMessage, MeshMessage>
     }
 
     /** An accepted link; its hello says whose it is. */
-    MeshLink(Owner owner, CallStreamObserver<MeshMessage> out) {
+    MeshLink(Owner owner, ServerCallStreamObserver<MeshMessage> out) {
         this.owner = owner;
         this.out = out;
+        out.disableAutoRequest();
+        out.request(2 * MESSAGES_PER_REQUEST);
     }
 
     /** Whose link it is; null before the hello of an accepted one. */
@@ -69,6 +76,7 @@ final class MeshLink implements ClientResponseObserver<MeshMessage, MeshMessage>
     @Override
     public void beforeStart(ClientCallStreamObserver<MeshMessage> stream) {
         out = stream;
+        stream.disableAutoRequestWithInitial(2 * MESSAGES_PER_REQUEST);
     }
 
     /** Sends unless what was sent before has not left yet: to a paused broker nothing is piled up. */
@@ -113,6 +121,9 @@ final class MeshLink implements ClientResponseObserver<MeshMessage, MeshMessage>
 
     @Override
     public void onNext(MeshMessage message) {
+        if (++received % MESSAGES_PER_REQUEST == 0 && out != null) {
+            out.request(MESSAGES_PER_REQUEST);
+        }
         if (!ended) {
             owner.received(this, message);
         }
