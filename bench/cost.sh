@@ -13,6 +13,7 @@ allocated bytes and CPU time per unit of that load, for all brokers together and
 On a saturated machine, records share Raft entries, which lowers every count; the output shows how far.
 
   --load NAME       produce             The SDK produces without linger (default). Counts are per record.
+                    tail                The same, and the SDK consumes each record as it arrives. Per record.
                     consume             The SDK reads 256 MB repeatedly, at full speed. Per MB (1,000,000 bytes).
                     kafka-consume       The same with Kafka's client.
                     kafka-produce       Kafka's client produces batches of 64 KB at full speed. Per MB.
@@ -58,7 +59,7 @@ done
 whole_number --brokers "$brokers" 1 3
 # The load's unit, and the metric that counts it: its pattern, and how much of it makes one unit.
 case $load in
-  produce | kafka-tail | rest-produce | rest-enqueue) unit=record metric='^gq_partition_committed_records_total' per_unit=$brokers ;;
+  produce | tail | kafka-tail | rest-produce | rest-enqueue) unit=record metric='^gq_partition_committed_records_total' per_unit=$brokers ;;
   consume | kafka-consume) unit=MB metric='^gq_fetch_bytes_total' per_unit=1000000 ;;
   kafka-produce) unit=MB metric='^gq_produce_bytes_total' per_unit=1000000 ;;
   kafka-transactions) unit=transaction metric='^gq_kafka_request_seconds_count.*"EndTxn"' per_unit=1 ;;
@@ -153,6 +154,7 @@ start_load() {
   [ "$rate" -gt 0 ] || pace+=(--in-flight 1)
   case $load in
     produce) exec setsid "$1/bin/gq" bench produce --topic cost --producers "$producers" --linger 0ms "${pace[@]}" "${common[@]}" ;;
+    tail) exec setsid "$1/bin/gq" bench e2e --topic cost --linger 0ms --rate "$rate" "${common[@]}" ;;
     consume) exec setsid "$1/bin/gq" bench consume --partitions "$partitions" "${common[@]}" ;;
     rest-produce) post_repeatedly topics/cost/records '{"value":"hello"}' ;;
     rest-enqueue) post_repeatedly queues/jobs/jobs '{"type":"welcome","payload":{"user":4711}}' ;;

@@ -119,6 +119,8 @@ final class FrontDoors {
                         // These do not wait, so a hand-off to another thread would be most of their cost.
                         BrokerEndpoint.FETCH,
                         threads.rounds(),
+                        BrokerEndpoint.FETCH_STREAM,
+                        threads.rounds(),
                         BrokerEndpoint.PRODUCE,
                         threads.rounds(),
                         TransactionPeerGrpc.getEnlistMethod().getFullMethodName(),

@@ -55,6 +55,9 @@ public final class BrokerEndpoint implements BindableService {
     /** Full name of the fetch method, whose calls read only from memory on their own thread. */
     public static final String FETCH = BrokerGrpc.getFetchMethod().getFullMethodName();
 
+    /** As {@link #FETCH}. */
+    public static final String FETCH_STREAM = BrokerGrpc.getFetchStreamMethod().getFullMethodName();
+
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(250);
 
     private final Services services;
@@ -64,7 +67,7 @@ public final class BrokerEndpoint implements BindableService {
     private final LeaderWatches watches;
     private final Scheduler.Cancellable sweep;
     private final Set<ProduceStream> streams = ConcurrentHashMap.newKeySet();
-    private final Set<Runnable> polls = ConcurrentHashMap.newKeySet();
+    private final Set<FetchStream> fetches = ConcurrentHashMap.newKeySet();
     private volatile boolean draining;
 
     /** @param nanoTime monotonic, nanoseconds */
@@ -90,7 +93,7 @@ public final class BrokerEndpoint implements BindableService {
     public void drain() {
         draining = true;
         streams.forEach(ProduceStream::drain);
-        polls.forEach(Runnable::run);
+        fetches.forEach(FetchStream::drain);
         watches.drain();
         sweep.cancel();
     }
@@ -110,26 +113,32 @@ public final class BrokerEndpoint implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        MethodDescriptor<FetchRequest, FetchReply> fetch = BrokerGrpc.getFetchMethod().toBuilder(
-                        BrokerGrpc.getFetchMethod().getRequestMarshaller(), FetchReply.MARSHALLER)
-                .build();
         ServerServiceDefinition service = ServiceMethods.replace(
                 new Calls().bindService(),
-                ServerMethodDefinition.create(fetch, ServerCalls.asyncUnaryCall(this::fetch)));
+                ServerMethodDefinition.create(
+                        withReplies(BrokerGrpc.getFetchMethod()),
+                        ServerCalls.asyncUnaryCall((request, out) -> open(out).serveOnly(request))));
+        service = ServiceMethods.replace(
+                service,
+                ServerMethodDefinition.create(
+                        withReplies(BrokerGrpc.getFetchStreamMethod()),
+                        ServerCalls.asyncBidiStreamingCall(out -> open(out).serveAll())));
         return AliasingMarshaller.install(service, BrokerGrpc.getProduceMethod(), ProduceRequest.parser());
     }
 
-    private void fetch(FetchRequest request, StreamObserver<FetchReply> out) {
-        call(out, () -> {
-            CompletableFuture<?> poll =
-                    fetchCalls.fetch(Connection.current(), request, (ServerCallStreamObserver<FetchReply>) out);
-            Runnable callOff = () -> poll.cancel(true);
-            polls.add(callOff);
-            Completions.whenDone(poll, (done, failure) -> polls.remove(callOff));
-            if (draining) {
-                callOff.run();
-            }
-        });
+    private static MethodDescriptor<FetchRequest, FetchReply> withReplies(MethodDescriptor<FetchRequest, ?> method) {
+        return method.toBuilder(method.getRequestMarshaller(), FetchReply.MARSHALLER)
+                .build();
+    }
+
+    private FetchStream open(StreamObserver<FetchReply> out) {
+        FetchStream stream = new FetchStream(
+                fetchCalls, Connection.current(), (ServerCallStreamObserver<FetchReply>) out, fetches::remove);
+        fetches.add(stream);
+        if (draining) {
+            stream.drain();
+        }
+        return stream;
     }
 
     private void checkRunning() {

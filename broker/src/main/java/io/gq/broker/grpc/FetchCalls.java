@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Serves reads, with one long poll per call. Thread-safe. */
+/** Serves reads, with one long poll per request. Thread-safe. */
 final class FetchCalls {
 
     private final FetchService service;
@@ -52,34 +52,36 @@ final class FetchCalls {
         this.metrics = metrics;
     }
 
+    FetchCharge newCharge(Connection connection) {
+        return new FetchCharge(connection.fetchBytes(), process);
+    }
+
     /**
-     * Answers the call when the service does. To be called before gRPC's call handler returns.
+     * Passes the response or the failure to the receiver, once. The response is valid until the receiver returns.
      *
-     * @return what is waited for: cancelled when the caller goes away, and to be cancelled when the broker stops
+     * @return what is waited for, which the caller may cancel
+     * @throws BrokerException if the request is invalid
      */
-    CompletableFuture<?> fetch(Connection connection, FetchRequest request, ServerCallStreamObserver<FetchReply> out) {
+    CompletableFuture<?> fetch(Connection connection, FetchRequest request, FetchCharge charge, FetchStream receiver) {
         BufferLoan loan = new BufferLoan();
         FetchQuery query = query(request, loan);
         if (!connection.fetchBytes().hasRoom() || !process.hasRoom()) {
-            reply(out, throttled(request));
+            receiver.respond(throttled(request));
             return CompletableFuture.completedFuture(null);
         }
-        FetchCharge charge = new FetchCharge(connection.fetchBytes(), process);
         long start = nanoTime.getAsLong();
         CompletableFuture<List<Fetched>> polled = service.fetch(connection.principal(), query);
-        out.setOnCloseHandler(charge::release);
-        out.setOnCancelHandler(() -> {
-            charge.release();
-            polled.cancel(true);
-        });
-        Completions.respondWhenDone(out, polled, (fetched, failure) -> {
+        Completions.whenDone(polled, (fetched, failure) -> {
             // gRPC copies a message into its own buffers before onNext returns.
             try (loan) {
                 if (failure != null) {
-                    fail(out, failure);
+                    receiver.fail(failure);
                 } else {
-                    send(connection, charge, request, fetched, start, out);
+                    receiver.respond(response(connection, charge, request, fetched, start));
                 }
+            } catch (RuntimeException | Error e) {
+                receiver.fail(e);
+                throw e;
             }
         });
         return polled;
@@ -157,17 +159,11 @@ final class FetchCalls {
                 false);
     }
 
-    private void send(
-            Connection connection,
-            FetchCharge charge,
-            FetchRequest request,
-            List<Fetched> fetched,
-            long start,
-            ServerCallStreamObserver<FetchReply> out) {
+    private FetchReply response(
+            Connection connection, FetchCharge charge, FetchRequest request, List<Fetched> fetched, long start) {
         long bytes = fetched.stream().mapToLong(f -> f.batches().remaining()).sum();
         if (!charge.tryCharge(bytes)) {
-            reply(out, throttled(request));
-            return;
+            return throttled(request);
         }
         FetchReply response = new FetchReply();
         for (int i = 0; i < fetched.size(); i++) {
@@ -176,7 +172,7 @@ final class FetchCalls {
                     fetched.get(i).batches());
         }
         metrics.fetchDone(bytes, nanoTime.getAsLong() - start);
-        reply(out, response);
+        return response;
     }
 
     private FetchedPartition partition(Connection connection, FetchPartition asked, Fetched f) {
@@ -237,7 +233,7 @@ final class FetchCalls {
         return partitions;
     }
 
-    private void fail(ServerCallStreamObserver<?> out, Throwable failure) {
+    void fail(ServerCallStreamObserver<?> out, Throwable failure) {
         metrics.refused(ErrorMapping.toBrokerException(failure).code());
         if (out.isCancelled()) {
             return;

@@ -78,6 +78,13 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
             HalfMessagesGrpc.getPrepareMethod().getFullMethodName(),
             QuotaKey.PRODUCER_BYTE_RATE);
 
+    /** A user with a quota makes separate calls, which can be rejected. Delaying a worker's stream would delay its settlements too. */
+    private static final Map<String, String> STREAMS_WITHOUT_QUOTA = Map.of(
+            QueuesGrpc.getWorkMethod().getFullMethodName(),
+            "a Work stream; use Lease and Settle",
+            BrokerEndpoint.FETCH_STREAM,
+            "a FetchStream; use Fetch");
+
     private final Quotas quotas;
     private final Scheduler scheduler;
     private final FrontDoorMetrics metrics;
@@ -109,13 +116,13 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
             limiter(QuotaKey.REQUEST_RATE, principal).charge(1);
             return next.startCall(call, headers);
         }
-        boolean work = method.equals(QueuesGrpc.getWorkMethod().getFullMethodName());
-        if (work && limitsWorker(principal)) {
+        String advice = STREAMS_WITHOUT_QUOTA.get(method);
+        if (advice != null && limitsConsumer(principal)) {
             SessionCall.fail(
                     call,
                     new BrokerException(
                             ErrorCode.UNSUPPORTED_VERSION,
-                            "A user with a request or consumer quota cannot open a Work stream; use Lease and Settle."));
+                            "A user with a request or consumer quota cannot open " + advice + "."));
             return new ServerCall.Listener<>() {};
         }
         Delay delay;
@@ -129,23 +136,22 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
         }
         ServerCall.Listener<Q> listener =
                 new ThrottledCall<>(call, key -> limiter(key, principal), scheduler, delay).start(next, headers);
-        return work ? untilLimited(listener, principal) : listener;
+        return advice != null ? untilLimited(listener, principal) : listener;
     }
 
-    /** Delaying a worker's stream would delay its settlements too, so a worker with a quota uses separate calls. */
-    private boolean limitsWorker(Principal principal) {
+    private boolean limitsConsumer(Principal principal) {
         return limiter(QuotaKey.REQUEST_RATE, principal).isLimited()
                 || limiter(QuotaKey.CONSUMER_BYTE_RATE, principal).isLimited();
     }
 
-    /** Finishes a worker's stream at its first request after a quota was set. */
+    /** Finishes a stream at its first request after a quota was set. */
     private <Q> ServerCall.Listener<Q> untilLimited(ServerCall.Listener<Q> stream, Principal principal) {
         return new SimpleForwardingServerCallListener<>(stream) {
             private boolean finished;
 
             @Override
             public void onMessage(Q request) {
-                if (finished || limitsWorker(principal)) {
+                if (finished || limitsConsumer(principal)) {
                     onHalfClose();
                 } else {
                     super.onMessage(request);

@@ -56,6 +56,7 @@ public final class MethodTable {
             "gq.v1.Broker/Metadata",
             "gq.v1.Broker/Produce",
             "gq.v1.Broker/Fetch",
+            "gq.v1.Broker/FetchStream",
             "gq.v1.Broker/ListOffsets",
             "gq.v1.Broker/AllocateProducerId",
             "gq.v1.Broker/WatchLeaders",

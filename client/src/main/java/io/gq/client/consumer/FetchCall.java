@@ -2,8 +2,8 @@ package io.gq.client.consumer;
 
 import io.gq.client.BrokerAddress;
 import io.gq.client.internal.BrokerConnection;
-import io.gq.client.internal.Calls;
 import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.FetchStreams;
 import io.gq.client.internal.ReadLevels;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.Isolation;
@@ -34,7 +34,11 @@ final class FetchCall {
 
     /** Asks the broker for all partitions, from where each is. */
     CompletableFuture<FetchResponse> send(
-            ClientRuntime runtime, ConsumerConfig config, Isolation isolation, BrokerAddress address) {
+            ClientRuntime runtime,
+            FetchStreams streams,
+            ConsumerConfig config,
+            Isolation isolation,
+            BrokerAddress address) {
         FetchRequest.Builder request = FetchRequest.newBuilder()
                 .setMaxWaitMs(waitMs)
                 .setMinBytes(config.fetchBytesMin())
@@ -45,7 +49,7 @@ final class FetchCall {
         Duration timeout = runtime.config().requestTimeout().plusMillis(waitMs);
         return runtime.connections().to(address).thenCompose(c -> {
             connection = c;
-            return began(Calls.unary(c.channel(), Calls.FETCH, request.build(), timeout));
+            return began(streams.fetch(c, request.build(), timeout));
         });
     }
 

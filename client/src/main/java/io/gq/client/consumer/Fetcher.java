@@ -6,6 +6,7 @@ import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.ClusterView;
 import io.gq.client.internal.Errors;
+import io.gq.client.internal.FetchStreams;
 import io.gq.client.internal.Futures;
 import io.gq.client.internal.PartitionView;
 import io.gq.core.ErrorCode;
@@ -49,6 +50,7 @@ final class Fetcher {
     private final ReplicaChoice choice;
     private final FetchFailures failures;
     private final SeekLookups lookups;
+    private final FetchStreams streams;
 
     @GuardedBy("this")
     private final Map<TopicPartition, PartitionFetch> partitions = new LinkedHashMap<>();
@@ -85,6 +87,7 @@ final class Fetcher {
         this.choice = new ReplicaChoice(runtime, config, rack);
         this.failures = new FetchFailures(runtime, config, this::pump, this::wake);
         this.lookups = new SeekLookups(runtime, config.level(), isolation, this, failures, this::pumpSoon);
+        this.streams = new FetchStreams(runtime.loop(), runtime.outside().nanoTime());
         runtime.metadata().listen(metadataListener);
     }
 
@@ -300,6 +303,7 @@ final class Fetcher {
     synchronized void close() {
         closed = true;
         runtime.metadata().unlisten(metadataListener);
+        streams.close();
         partitions.clear();
         ready.clear();
         notifyAll();
@@ -405,7 +409,7 @@ final class Fetcher {
         FetchCall call = new FetchCall(node, waitMs, wanted);
         wanted.forEach(partition -> partition.fetch = call);
         underWay.put(target, call);
-        CompletableFuture<FetchResponse> answer = call.send(runtime, config, isolation, address.get());
+        CompletableFuture<FetchResponse> answer = call.send(runtime, streams, config, isolation, address.get());
         Futures.whenDone(answer, (response, failure) -> {
             if (failure == null && !Thread.holdsLock(this)) {
                 answered(call, response, null); // on the transport's thread, which saves two wake-ups

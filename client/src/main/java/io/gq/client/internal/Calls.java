@@ -26,9 +26,13 @@ import org.jspecify.annotations.Nullable;
 public final class Calls {
 
     /** Fetch, with an answer whose record batches are views of the one array the message was read into. */
-    public static final MethodDescriptor<FetchRequest, FetchResponse> FETCH = BrokerGrpc.getFetchMethod().toBuilder(
+    static final MethodDescriptor<FetchRequest, FetchResponse> FETCH = BrokerGrpc.getFetchMethod().toBuilder(
                     ProtoUtils.marshaller(FetchRequest.getDefaultInstance()), new AliasingFetchMarshaller())
             .build();
+
+    static final MethodDescriptor<FetchRequest, FetchResponse> FETCH_STREAM =
+            BrokerGrpc.getFetchStreamMethod().toBuilder(FETCH.getRequestMarshaller(), FETCH.getResponseMarshaller())
+                    .build();
 
     private Calls() {}
 

@@ -18,6 +18,7 @@ final class DryRunInterceptor implements ClientInterceptor {
             "gq.v1.Broker/WatchLeaders",
             "gq.v1.Broker/ListOffsets",
             "gq.v1.Broker/Fetch",
+            "gq.v1.Broker/FetchStream",
             "gq.v1.Admin/ListTopics",
             "gq.v1.Admin/DescribeTopic",
             "gq.v1.Admin/DescribeCluster",

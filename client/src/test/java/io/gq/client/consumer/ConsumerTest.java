@@ -277,13 +277,50 @@ class ConsumerTest {
             consumer.assign(List.of(T0));
             assertThat(read(consumer, 5)).isEqualTo(values(0, 5));
             int silent = cluster.leader(T0);
-            await().until(() -> cluster.broker(silent).calls().contains("Fetch"));
+            await().until(() -> cluster.broker(silent).calls().contains("FetchStream"));
             cluster.broker(silent).freeze();
             cluster.failOver(silent);
             produce(T0, Compression.NONE, 5, 10);
 
             assertThat(read(consumer, 5)).isEqualTo(values(5, 10));
             cluster.broker(silent).unfreeze();
+        }
+    }
+
+    @Test
+    void shouldSendOneFetchAfterAnotherOnOneStream() {
+        try (GqClient patient =
+                        GqClient.builder().bootstrap(cluster.bootstrap()).build();
+                Consumer consumer = patient.consumer().build()) {
+            readOneByOne(consumer);
+        }
+
+        assertThat(cluster.broker(cluster.leader(T0)).calls())
+                .containsOnlyOnce("FetchStream")
+                .doesNotContain("Fetch");
+    }
+
+    @Test
+    void shouldMakeSeparateCallsToABrokerWithoutFetchStreams() {
+        cluster.broker(cluster.leader(T0)).rejectFetchStreams();
+        try (GqClient patient =
+                        GqClient.builder().bootstrap(cluster.bootstrap()).build();
+                Consumer consumer = patient.consumer().build()) {
+            readOneByOne(consumer);
+        }
+
+        assertThat(cluster.broker(cluster.leader(T0)).calls())
+                .containsOnlyOnce("FetchStream")
+                .contains("Fetch");
+    }
+
+    private void readOneByOne(Consumer consumer) {
+        produce(T0, Compression.NONE, 0, 1);
+        consumer.assign(List.of(T0));
+        assertThat(read(consumer, 1)).isEqualTo(values(0, 1));
+        for (int i = 1; i < 5; i++) {
+            produce(T0, Compression.NONE, i, i + 1);
+            assertThat(read(consumer, 1)).isEqualTo(values(i, i + 1));
         }
     }
 
@@ -296,12 +333,12 @@ class ConsumerTest {
             assertThat(read(consumer, 5)).hasSize(5);
         }
 
-        assertThat(cluster.broker(leader).calls()).doesNotContain("Fetch");
+        assertThat(cluster.broker(leader).calls()).doesNotContain("FetchStream");
         try (Consumer consumer = client.consumer().build()) {
             consumer.assign(List.of(T0));
             assertThat(read(consumer, 5)).hasSize(5);
         }
-        assertThat(cluster.broker(leader).calls()).contains("Fetch");
+        assertThat(cluster.broker(leader).calls()).contains("FetchStream");
     }
 
     @Test
@@ -312,7 +349,7 @@ class ConsumerTest {
             consumer.assign(List.of(T0));
             assertThat(read(consumer, 5)).hasSize(5);
             assertThat(cluster.brokers())
-                    .filteredOn(broker -> broker.calls().contains("Fetch"))
+                    .filteredOn(broker -> broker.calls().contains("FetchStream"))
                     .singleElement()
                     .satisfies(broker -> assertThat(broker.node()).isEqualTo(near));
 

@@ -41,6 +41,7 @@ public final class FakeBroker {
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Server server;
     private volatile int port;
+    private volatile boolean fetchStreams = true;
     private volatile String clusterId;
     private final AtomicInteger produceRequests = new AtomicInteger();
     private boolean frozen;
@@ -79,6 +80,15 @@ public final class FakeBroker {
     /** Rejects a method, such as {@code gq.v1.Admin/DescribeCluster}, as if the caller lacked a permission. */
     public void deny(String method) {
         denied.add(method);
+    }
+
+    /** Behaves like a broker before 0.5.0. */
+    public void rejectFetchStreams() {
+        fetchStreams = false;
+    }
+
+    boolean hasFetchStreams() {
+        return fetchStreams;
     }
 
     /** Starts, on the port it had before if it had one. */

@@ -267,10 +267,37 @@ final class FakeBrokerService extends BrokerGrpc.BrokerImplBase {
 
     @Override
     public void fetch(FetchRequest request, StreamObserver<FetchResponse> out) {
-        broker.awaitUnfrozen();
-        if (rejectsCount(request.getPartitionsCount(), out)) {
-            return;
+        if (!rejectsCount(request.getPartitionsCount(), out)) {
+            answer(out, poll(request));
         }
+    }
+
+    @Override
+    public StreamObserver<FetchRequest> fetchStream(StreamObserver<FetchResponse> out) {
+        if (!broker.hasFetchStreams()) {
+            return super.fetchStream(out);
+        }
+        ((ServerCallStreamObserver<FetchResponse>) out).setOnCancelHandler(() -> {});
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(FetchRequest request) {
+                if (!rejectsCount(request.getPartitionsCount(), out)) {
+                    out.onNext(poll(request));
+                }
+            }
+
+            @Override
+            public void onError(Throwable cancellation) {}
+
+            @Override
+            public void onCompleted() {
+                out.onCompleted();
+            }
+        };
+    }
+
+    private FetchResponse poll(FetchRequest request) {
+        broker.awaitUnfrozen();
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getMaxWaitMs());
         FetchResponse answer;
         synchronized (cluster) {
@@ -285,7 +312,7 @@ final class FakeBrokerService extends BrokerGrpc.BrokerImplBase {
                 answer = read(request);
             }
         }
-        answer(out, answer);
+        return answer;
     }
 
     private static boolean empty(FetchResponse answer) {

@@ -97,6 +97,27 @@ class QuotasTest {
     }
 
     @Test
+    void shouldApplyANewQuotaToAConsumerThatIsAlreadyReading() {
+        user("reader", "--producer-byte-rate", "100MB");
+        try (GqClient client = secure.connect("reader");
+                Producer producer = client.producer().build();
+                Consumer consumer = client.consumer().build()) {
+            producer.sendAndWait(ProducerRecord.ofText("reader", "first").within(PATIENCE));
+            consumer.assignTopics(List.of("reader"));
+            assertThat(consumer.poll(PATIENCE)).hasSize(1);
+
+            run("set-quota", "--user", "reader", "--consumer-byte-rate", "200KB");
+
+            for (int i = 0; i < 4; i++) {
+                producer.sendAndWait(ProducerRecord.ofText("reader", KILOBYTE.repeat(150)));
+                assertThat(consumer.poll(PATIENCE)).hasSize(1);
+            }
+        }
+        assertThat(total("gq_quota_throttled_total", "consumer_byte_rate", "reader"))
+                .isPositive();
+    }
+
+    @Test
     void shouldRetryCallsAboveTheRequestAndConnectionRates() {
         user("chatty", "--request-rate", "5", "--connection-creation-rate", "1");
         long start = System.nanoTime();
