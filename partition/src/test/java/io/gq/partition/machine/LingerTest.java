@@ -60,8 +60,8 @@ class LingerTest {
     }
 
     @Test
-    void shouldWaitNoLongerThanTheLastCommitTook() {
-        assertWaits(COMMIT, COMMIT);
+    void shouldWaitNoLongerThanTwiceTheLastCommit() {
+        assertWaits(COMMIT, COMMIT.multipliedBy(2));
     }
 
     @Test

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays the next entry of a partition that receives bulk data, until as many batches have arrived as were just acknowledged. A producer with a
  * fixed number of batches in flight otherwise splits them between two entries that take turns, and each costs every replica two syncs. The wait
- * is no longer than the last commit took. Guarded by the appender's lock.
+ * is no longer than twice the last commit. Guarded by the appender's lock.
  */
 public final class Linger {
 
@@ -18,6 +18,9 @@ public final class Linger {
 
     /** Entries of small records share their syncs anyway, so larger ones would not raise the throughput. */
     private static final int BYTES_MIN = 64 << 10;
+
+    /** With one, the wait often ends just before a busy producer's next batches arrive. More than two gains nothing. */
+    private static final int COMMITS_MAX = 2;
 
     private final Settings settings;
     private final Runnable onTimeout;
@@ -44,7 +47,9 @@ public final class Linger {
         if (entry.bytes() + session.bytes() >= BYTES_MIN) {
             long nowNanos = settings.nanoClock().getAsLong();
             endNanos = nowNanos
-                    + Math.min(nowNanos - proposedNanos, settings.max().get().toNanos());
+                    + Math.min(
+                            COMMITS_MAX * (nowNanos - proposedNanos),
+                            settings.max().get().toNanos());
             expected = entry.batches().size() + session.waitingBatches();
         }
     }
