@@ -50,6 +50,7 @@ class KafkaListenersTest {
                 "kafka.auto_create_topics=true",
                 "server.connections_max=" + CONNECTIONS_MAX,
                 "fetch.process_bytes_max=64KB",
+                "fetch.sendfile=false", // ranges of files do not count towards that budget
                 "listeners.tls.tls.client_auth=none"));
         Map.of("tls", TLS, "mutual", MUTUAL)
                 .forEach((name, address) -> Stream.of(
