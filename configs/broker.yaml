@@ -211,7 +211,7 @@ append:
   # entry has a fixed cost. 0 disables the wait.
   entry_bytes_min: 512KB
   # How long the next entry of a partition that receives bulk data may wait for the producers that were just acknowledged. It waits
-  # no longer than twice the last commit, and only below entry_bytes_min. At most 100ms; 0s disables the wait.
+  # at most twice as long as the last commit took, and only below entry_bytes_min. At most 100ms; 0s disables the wait.
   linger_max: 10ms
   # Maximum number of batches per entry. At most 4096.
   entry_batches_max: 4096

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays the next entry of a partition that receives bulk data, until as many batches have arrived as were just acknowledged. A producer with a
  * fixed number of batches in flight otherwise splits them between two entries that take turns, and each costs every replica two syncs. The wait
- * is no longer than twice the last commit. Guarded by the appender's lock.
+ * is at most twice as long as the last commit took. Guarded by the appender's lock.
  */
 public final class Linger {
 
