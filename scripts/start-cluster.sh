@@ -8,7 +8,7 @@ serves_kafka() { [ "${GQ_LISTENERS_GRPC_PROTOCOL:-}" != tls ] || [ -n "${GQ_LIST
 
 usage() {
   cat <<'U'
-usage: start-cluster.sh [--nodes N] [--dir DIR] [--clean] [--racks NAME,...] [--port-offset P] [--timeout S]
+usage: start-cluster.sh [--nodes N] [--dir DIR] [--clean] [--racks NAME,...] [--port-offset P] [--timeout S] [--same-session]
 
 Starts a cluster on this machine and waits until every broker is ready. Brokers that are already running are left alone.
 A higher --nodes adds brokers to an existing cluster, and restarts its broker if it had only one. Removed brokers are skipped.
@@ -20,6 +20,8 @@ A higher --nodes adds brokers to an existing cluster, and restarts its broker if
   --port-offset P   Add P to every port. Broker n listens on 9091+n (gRPC), 19091+n (Kafka), 8080+n (HTTP),
                     and 8000+n, 8100+n and 8200+n (Raft).
   --timeout S       Seconds to wait for the brokers (default: 90).
+  --same-session    Keep the brokers in the caller's session instead of detaching them. Linux shares the processors between
+                    sessions first, so use this to compare gq with servers that run in that session.
 
 DIR/run/broker<n>.pid has two fields: the process id and its start time. Pass only the first to kill.
 In a clone, gq is built if necessary. The first start after a build takes a few seconds longer to create a class archive.
@@ -28,7 +30,7 @@ Unless there are more processors than brokers, GQ_JIT defaults to quick; set it 
 U
 }
 
-NODES=3 DIR=$GQ_DATA CLEAN=false OFFSET=0 TIMEOUT=90 RACKS=()
+NODES=3 DIR=$GQ_DATA CLEAN=false SAME_SESSION=false OFFSET=0 TIMEOUT=90 RACKS=()
 while [ $# -gt 0 ]; do
   case $1 in
     --nodes | --dir | --racks | --port-offset | --timeout) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
@@ -37,6 +39,7 @@ while [ $# -gt 0 ]; do
     --nodes) NODES=$2; shift 2 ;;
     --dir) DIR=$2; shift 2 ;;
     --clean) CLEAN=true; shift ;;
+    --same-session) SAME_SESSION=true; shift ;;
     --racks)
       case ,$2, in *,,*) usage_error "--racks: ${2:-''} (expected: names separated by commas)" ;; esac
       IFS=, read -r -a RACKS <<< "$2"
@@ -121,7 +124,7 @@ start_node() {
   if [ -n "$join" ]; then flags+=(--set "join=$join"); fi
   # its own session where that is possible: a Ctrl-C meant for this script does not reach the broker
   local detach=()
-  if command -v setsid > /dev/null; then detach=(setsid); fi
+  if ! $SAME_SESSION && command -v setsid > /dev/null; then detach=(setsid); fi
   nohup ${detach[@]+"${detach[@]}"} "$GQ_ROOT/bin/gq-broker" "${flags[@]}" >> "$DIR/logs/broker$node.log" 2>&1 < /dev/null &
   local pid=$! started
   started=$(start_time "$pid")

@@ -54,7 +54,7 @@ if [ "$brokers" = 1 ]; then
   "$GQ_ROOT/bin/gq" dev --dir "$work/gq" --port-offset "$OFFSET" > "$work/gq.log" 2>&1 &
   servers+=($!)
 else
-  "$GQ_ROOT/scripts/start-cluster.sh" --dir "$work/cluster" --port-offset "$OFFSET" > /dev/null
+  "$GQ_ROOT/scripts/start-cluster.sh" --dir "$work/cluster" --port-offset "$OFFSET" --same-session > /dev/null
 fi
 deadline=$((SECONDS + 120))
 until ready 1 > /dev/null && ! port_free "$redis_port"; do

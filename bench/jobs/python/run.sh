@@ -78,7 +78,7 @@ if [ "$brokers" -eq 1 ]; then
   "$GQ_ROOT/bin/gq" dev --dir "$work/broker" --port-offset "$OFFSET" > broker.log 2>&1 &
   servers+=($!)
 else
-  "$GQ_ROOT/scripts/start-cluster.sh" --dir "$work/cluster" --port-offset "$OFFSET" > cluster.log 2>&1
+  "$GQ_ROOT/scripts/start-cluster.sh" --dir "$work/cluster" --port-offset "$OFFSET" --same-session > cluster.log 2>&1
 fi
 "$gq_python" -m gq worker gq_side > gq-worker.log 2>&1 &
 workers+=($!)

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,6 +115,25 @@ class LaunchersTest {
         assertThat(neighbour).hasContent("precious notes");
         assertThat(names(dir)).containsExactlyInAnyOrder("my", "my gq", "my data", "tmp dir");
         assertThat(names(dir.resolve("tmp dir"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @EnabledOnOs(OS.LINUX)
+    void shouldDetachBrokersUnlessTheyAreToShareTheSession(boolean shared) throws Exception {
+        Installation gq = Installation.at(dir.resolve("gq"));
+        Files.writeString(gq.jdk().resolve("bin/java"), "cut -d ' ' -f 6 /proc/$$/stat\n", StandardOpenOption.APPEND);
+        List<String> ofCaller = gq.run(Map.of(), "bin/gq-broker");
+
+        gq.shell(
+                "\"$0/scripts/start-cluster.sh\" --nodes 1 --port-offset 31000 --dir \"$0/data\" $1",
+                shared ? "--same-session" : "");
+
+        assertThat(Files.readAllLines(gq.home().resolve("data/logs/broker1.log")))
+                .last()
+                .asString()
+                .containsOnlyDigits()
+                .matches(session -> session.equals(ofCaller.get(ofCaller.size() - 1)) == shared);
     }
 
     @ParameterizedTest

@@ -48,7 +48,7 @@ final class GqCluster implements Cluster, QueueServers {
 
     @Override
     public void start() {
-        run("start-cluster.sh", "--nodes", String.valueOf(NODES), "--clean", "--port-offset", offset());
+        run(Map.of(), "start-cluster.sh", startOptions("--clean"));
     }
 
     /** Starts broker n in the n-th rack. Leaders redirect consumers to a follower as soon as it is in sync. */
@@ -56,33 +56,23 @@ final class GqCluster implements Cluster, QueueServers {
         run(
                 Map.of("GQ_FETCH_FOLLOWER_WARMUP", "0s"),
                 "start-cluster.sh",
-                "--nodes",
-                String.valueOf(NODES),
-                "--clean",
-                "--port-offset",
-                offset(),
-                "--racks",
-                String.join(",", racks));
+                startOptions("--clean", "--racks", String.join(",", racks)));
     }
 
-    private String offset() {
-        return String.valueOf(portOffset);
+    /** The peers run in this process's session. In sessions of their own, gq's brokers would be scheduled differently. */
+    private List<String> startOptions(String... others) {
+        List<String> options = new ArrayList<>(List.of(
+                "--nodes", String.valueOf(NODES), "--port-offset", String.valueOf(portOffset), "--same-session"));
+        options.addAll(List.of(others));
+        return options;
     }
 
     /** The cluster that runs, for a drill. */
     DrillTarget target() {
         // as the scripts get it from run()
-        List<String> start = List.of(
-                "env",
-                "GQ_HEAP=" + heap,
-                "JAVA_HOME=" + System.getProperty("java.home"),
-                script("start-cluster.sh"),
-                "--nodes",
-                String.valueOf(NODES),
-                "--port-offset",
-                offset(),
-                "--dir",
-                directory.toString());
+        List<String> start = new ArrayList<>(List.of(
+                "env", "GQ_HEAP=" + heap, "JAVA_HOME=" + System.getProperty("java.home"), script("start-cluster.sh")));
+        start.addAll(startOptions("--dir", directory.toString()));
         return new GqTarget(() -> GqClient.builder().bootstrap(bootstrap()).build(), directory, start);
     }
 
@@ -144,21 +134,17 @@ final class GqCluster implements Cluster, QueueServers {
 
     @Override
     public void stop() {
-        run("stop-cluster.sh");
+        run(Map.of(), "stop-cluster.sh", List.of());
         for (int node = 1; node <= NODES; node++) {
             Commands.deleteTree(directory.resolve("broker" + node));
         }
     }
 
-    private void run(String script, String... options) {
-        run(Map.of(), script, options);
-    }
-
-    private void run(Map<String, String> environment, String script, String... options) {
+    private void run(Map<String, String> environment, String script, List<String> options) {
         List<String> command = new ArrayList<>();
         command.add(script(script));
         command.addAll(List.of("--dir", directory.toString()));
-        command.addAll(List.of(options));
+        command.addAll(options);
         ProcessBuilder process = new ProcessBuilder(command);
         process.environment().putAll(environment);
         process.environment().put("GQ_HEAP", heap);
