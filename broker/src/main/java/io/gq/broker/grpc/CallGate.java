@@ -15,7 +15,6 @@ import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.BrokerGrpc;
 import io.grpc.Context;
 import io.grpc.Contexts;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -135,28 +134,13 @@ final class CallGate implements ServerInterceptor {
             Connection connection, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         ServerCall.Listener<Q> listener = Contexts.interceptCall(
                 Context.current().withValue(Connection.CONTEXT, connection), call, headers, next);
-        return OF_CLIENTS.contains(call.getMethodDescriptor().getServiceName()) ? counted(listener) : listener;
+        return OF_CLIENTS.contains(call.getMethodDescriptor().getServiceName())
+                ? new CountedCall<>(listener, underWay)
+                : listener;
     }
 
     private void refuse(ServerCall<?, ?> call, Throwable failure) {
         metrics.refused(ErrorMapping.toBrokerException(failure).code());
         SessionCall.fail(call, failure);
-    }
-
-    private <Q> ServerCall.Listener<Q> counted(ServerCall.Listener<Q> listener) {
-        underWay.incrementAndGet();
-        return new SimpleForwardingServerCallListener<>(listener) {
-            @Override
-            public void onCancel() {
-                underWay.decrementAndGet();
-                super.onCancel();
-            }
-
-            @Override
-            public void onComplete() {
-                underWay.decrementAndGet();
-                super.onComplete();
-            }
-        };
     }
 }

@@ -181,12 +181,15 @@ public final class GrpcFrontDoor implements FrontDoor {
 
     private Server server(Listener listener) {
         ServerConfig limits = config.server();
+        CallSlots slots = new CallSlots(limits.callsPerConnectionMax());
         ServerBuilder<?> builder = transports
                 .apply(listener)
                 .intercept(new MetadataInterceptor(clients.cluster()))
                 .intercept(sizes)
                 .intercept(quotas)
-                .intercept(gate) // runs first
+                .intercept(gate)
+                .intercept(slots) // runs first
+                .addTransportFilter(slots)
                 .addTransportFilter(quotas)
                 .addTransportFilter(new ConnectionTracker(
                         listener.name(),

@@ -22,7 +22,6 @@ import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.SecurityGrpc;
 import io.grpc.Attributes;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -136,36 +135,12 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
         }
         ServerCall.Listener<Q> listener =
                 new ThrottledCall<>(call, key -> limiter(key, principal), scheduler, delay).start(next, headers);
-        return advice != null ? untilLimited(listener, principal) : listener;
+        return advice != null ? new FinishingStream<>(listener, () -> limitsConsumer(principal)) : listener;
     }
 
     private boolean limitsConsumer(Principal principal) {
         return limiter(QuotaKey.REQUEST_RATE, principal).isLimited()
                 || limiter(QuotaKey.CONSUMER_BYTE_RATE, principal).isLimited();
-    }
-
-    /** Finishes a stream at its first request after a quota was set. */
-    private <Q> ServerCall.Listener<Q> untilLimited(ServerCall.Listener<Q> stream, Principal principal) {
-        return new SimpleForwardingServerCallListener<>(stream) {
-            private boolean finished;
-
-            @Override
-            public void onMessage(Q request) {
-                if (finished || limitsConsumer(principal)) {
-                    onHalfClose();
-                } else {
-                    super.onMessage(request);
-                }
-            }
-
-            @Override
-            public void onHalfClose() {
-                if (!finished) {
-                    finished = true;
-                    super.onHalfClose();
-                }
-            }
-        };
     }
 
     /** Charges the call unless it is rejected. */

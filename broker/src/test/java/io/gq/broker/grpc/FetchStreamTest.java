@@ -105,6 +105,53 @@ class FetchStreamTest {
     }
 
     @Test
+    void shouldGiveWayWhileMostCallsOfTheConnectionAreTaken() throws Exception {
+        try (FrontDoorFixture f = new FrontDoorFixture("server.calls_per_connection_max=4")) {
+            Channel channel = f.channel();
+            Stream early = served(f, channel);
+            Stream second = served(f, channel);
+            var otherCall = BrokerGrpc.newFutureStub(channel).fetch(request(5));
+            f.services.nextPoll();
+
+            Stream late = new Stream(channel);
+            for (Stream stream : List.of(late, early)) {
+                stream.send(1);
+                assertThat(stream.closed).succeedsWithin(Duration.ofSeconds(20)).returns(true, Status::isOk);
+            }
+
+            assertThat(f.services.polls).isEmpty();
+            assertThat(otherCall).isNotDone();
+            assertThat(second.closed).isNotDone();
+            assertThat(served(f, f.channel()).closed).isNotDone();
+        }
+    }
+
+    @Test
+    void shouldNotCountCallsThatHaveEnded() throws Exception {
+        try (FrontDoorFixture f = new FrontDoorFixture("server.calls_per_connection_max=8")) {
+            Channel channel = f.channel();
+            for (int i = 0; i < 20; i++) {
+                Stream stream = served(f, channel);
+                if (i % 2 == 0) {
+                    stream.call.halfClose();
+                } else {
+                    stream.call.cancel("leaving", null);
+                }
+                assertThat(stream.closed).succeedsWithin(Duration.ofSeconds(20));
+            }
+        }
+    }
+
+    private static Stream served(FrontDoorFixture f, Channel channel) throws Exception {
+        Stream stream = new Stream(channel);
+        stream.call.request(2);
+        stream.send(0);
+        answer(f.services.nextPoll(), 10);
+        assertThat(stream.responses.take().getPartitions(0).hasError()).isFalse();
+        return stream;
+    }
+
+    @Test
     void shouldEndAtAnInvalidRequest() throws Exception {
         try (FrontDoorFixture f = new FrontDoorFixture()) {
             Stream stream = new Stream(f.channel());
