@@ -32,19 +32,18 @@ final class SendTimer {
      * @param sendsMore whether a batch that has lingered would be sent
      */
     void set(long now, long notBeforeNanos, boolean sendsMore) {
+        if (inFlight.isEmpty() && queue.isEmpty()) {
+            return;
+        }
         long next = now + requestTimeoutNanos;
-        boolean needed = !inFlight.isEmpty();
         if (now - notBeforeNanos < 0) {
             next = earlier(next, notBeforeNanos);
-            needed |= !queue.isEmpty();
         } else if (sendsMore) {
             long lingered = queue.lingeredNanos(next);
             if (lingered - now > 0 && lingered - next < 0) {
                 next = lingered;
-                needed = true;
             }
         }
-        needed |= queue.deadlineNanos(next) - next < 0;
         next = earlier(next, queue.deadlineNanos(next));
         for (ProducerBatch batch : inFlight.unanswered()) {
             next = earlier(next, batch.deadlineNanos);
@@ -53,7 +52,7 @@ final class SendTimer {
                 next = earlier(next, responseDue);
             }
         }
-        if (needed && (timer == null || next - timerNanos < 0)) {
+        if (timer == null || next - timerNanos < 0) {
             if (timer != null) {
                 timer.cancel();
             }

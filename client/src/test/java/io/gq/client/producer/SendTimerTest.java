@@ -56,6 +56,13 @@ class SendTimerTest {
     }
 
     @Test
+    void shouldWatchOverABatchThatCannotBeSentAndHasADistantDeadline() {
+        append(TIMEOUT);
+        timer.set(2 * LINGER, 0, true);
+        assertThat(host.timers).hasSize(1);
+    }
+
+    @Test
     void shouldWatchOverWhatIsInFlight() {
         inFlight.add(new ProducerBatch(FakeSenderHost.TP, Compression.NONE, 512, 0, TIMEOUT, false));
         timer.set(0, 0, false);
