@@ -161,8 +161,19 @@ final class FetchFailures {
 
     /** The consumer is told at each poll, until a seek. */
     void fail(PartitionFetch partition, GqException reason) {
-        partition.failure = reason;
+        partition.failure = reason.code() == ErrorCode.UNAUTHORIZED ? withAdviceToSeek(reason) : reason;
         failed.run();
+    }
+
+    private static GqException withAdviceToSeek(GqException denial) {
+        return new GqException(
+                denial.code(),
+                denial.getMessage() + " (once that is allowed, seek or restart the consumer to continue)",
+                denial.retriable(),
+                denial.outcomeUnknown(),
+                denial.hint(),
+                denial.retryAfter(),
+                denial);
     }
 
     /** May pass: another replica is asked, after a while. */

@@ -314,6 +314,20 @@ class ConsumerTest {
                 .contains("Fetch");
     }
 
+    @Test
+    void shouldSayHowToContinueAfterADenial() {
+        cluster.brokers().forEach(FakeBroker::denyReads);
+        try (GqClient patient =
+                        GqClient.builder().bootstrap(cluster.bootstrap()).build();
+                Consumer consumer = patient.consumer().build()) {
+            consumer.assign(List.of(T0));
+
+            assertThatThrownBy(() -> read(consumer, 1))
+                    .hasFieldOrPropertyWithValue("code", ErrorCode.UNAUTHORIZED)
+                    .hasMessageContainingAll("denied", "seek or restart");
+        }
+    }
+
     private void readOneByOne(Consumer consumer) {
         produce(T0, Compression.NONE, 0, 1);
         consumer.assign(List.of(T0));

@@ -41,6 +41,7 @@ public final class FakeBroker {
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Server server;
     private volatile int port;
+    private volatile boolean deniesReads;
     private volatile boolean fetchStreams = true;
     private volatile String clusterId;
     private final AtomicInteger produceRequests = new AtomicInteger();
@@ -80,6 +81,15 @@ public final class FakeBroker {
     /** Rejects a method, such as {@code gq.v1.Admin/DescribeCluster}, as if the caller lacked a permission. */
     public void deny(String method) {
         denied.add(method);
+    }
+
+    /** Rejects each partition of a fetch, as if the caller lacked the permission for its topic. */
+    public void denyReads() {
+        deniesReads = true;
+    }
+
+    boolean deniesReads() {
+        return deniesReads;
     }
 
     /** Behaves like a broker before 0.5.0. */

@@ -338,6 +338,9 @@ final class FakeBrokerService extends BrokerGrpc.BrokerImplBase {
         try {
             FakeTopic topic = cluster.topic(wanted.getTopic());
             FakePartition partition = cluster.partition(topic, wanted.getPartition());
+            if (broker.deniesReads()) {
+                throw new BrokerException(ErrorCode.UNAUTHORIZED, "denied");
+            }
             if (level == ReadLevel.READ_LEVEL_LEADER && partition.leader != broker.node()) {
                 return answer.setError(cluster.notLeader(partition, true)).build();
             }
