@@ -34,7 +34,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -226,9 +225,7 @@ class BrokerEndpointTest {
             Poll poll = f.services.nextPoll();
             f.endpoint.drain();
             assertCode(call, ErrorCode.SHUTTING_DOWN);
-            assertThat(poll.answer()).isCompletedExceptionally();
-            assertThat(catchThrowableOfType(CancellationException.class, poll.answer()::join))
-                    .isNotNull();
+            await().until(poll.answer()::isCancelled);
             assertCode(stub.fetch(fetch(partition("logs", 0, 0))), ErrorCode.SHUTTING_DOWN);
             assertCode(stub.hello(HelloRequest.getDefaultInstance()), ErrorCode.SHUTTING_DOWN);
         }
