@@ -139,6 +139,7 @@ class WorkerProcess(contextlib.AbstractContextManager["WorkerProcess"]):
                 env={**os.environ, "GQ_HTTP_URL": url, "SAMPLE_QUEUE": queue},
                 stdout=output,
                 stderr=output,
+                start_new_session=True,
             )
 
     def await_log(self, text: str) -> None:
@@ -152,6 +153,7 @@ class WorkerProcess(contextlib.AbstractContextManager["WorkerProcess"]):
         return self.process.wait(PATIENCE)
 
     def __exit__(self, *_: object) -> None:
-        self.process.kill()
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
         print(self._log.read_text()[-5_000:])

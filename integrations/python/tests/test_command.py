@@ -3,6 +3,7 @@ from __future__ import annotations
 import os
 import signal
 import subprocess
+import time
 from pathlib import Path
 
 import pytest
@@ -39,6 +40,7 @@ def test_second_signal_exits_immediately(app: gq.App, broker: Broker, tmp_path: 
     with WorkerProcess(broker.url, app.queue, tmp_path / "log", "--drain-timeout", "3600") as worker:
         eventually(lambda: hung.status().progress)
         worker.terminate()
+        time.sleep(1)  # An earlier signal counts as a copy of the first.
         worker.process.send_signal(signal.SIGINT)
         assert worker.exit_code() == 128 + signal.SIGINT
 

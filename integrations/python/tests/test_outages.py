@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import socket
 import threading
@@ -17,7 +18,7 @@ from harness import PATIENCE, Broker, eventually, working
 
 @contextlib.contextmanager
 def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator[str]:
-    """`fault` selects "lose-response", "throttle", "reject" or nothing by a request's path and body."""
+    """`fault` selects "lose-response", "throttle", "reject", a status or nothing by a request's path and body."""
 
     class Forwarder(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
@@ -28,6 +29,9 @@ def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator
                 self.send_header("Retry-After", "3600" if selected == "throttle" else "0")
                 self.end_headers()
                 return
+            if selected and selected.isdecimal():
+                self.send_error(int(selected))
+                return
             response = broker.api(self.command, self.path.removeprefix("/api/v1"), loads(body or "null"))
             if selected != "lose-response":
                 self.send_response(200)
@@ -37,6 +41,7 @@ def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator
         do_GET = do_POST
 
     with ThreadingHTTPServer(("127.0.0.1", 0), Forwarder) as server:
+        server.socket.listen(1_000)
         threading.Thread(target=server.serve_forever, args=[0.02]).start()
         try:
             yield f"http://127.0.0.1:{server.server_port}"
@@ -84,6 +89,78 @@ def test_throttled_request_is_not_repeated_before_retry_after(app: gq.App, broke
         gq.Client(app.queue, url=[url, broker.url]).enqueue("t")
 
     assert list(app.list_jobs()) == []
+
+
+def test_timeouts_are_deadlines_against_unresponsive_brokers() -> None:
+    """Only the deadline can end these calls, because a request may take an hour."""
+    with dead_broker(hangs=True) as hanging:
+        with pytest.raises(gq.UnavailableError, match="no response"):
+            gq.Client(url=[hanging] * 3, request_timeout=3600, retry_timeout=0.2).enqueue("t")
+        with pytest.raises(gq.ResultTimeoutError, match="no response") as raised:
+            gq.Client(url=[hanging] * 3, request_timeout=3600, retry_timeout=3600).job("a").result(0.2)
+    assert isinstance(raised.value, gq.UnavailableError)
+
+
+def test_final_status_of_a_proxy_is_not_retried(app: gq.App, broker: Broker) -> None:
+    requests: list[str] = []
+
+    def forbid(path: str, _: bytes) -> str:
+        requests.append(path)
+        return "403"
+
+    with proxy(broker, forbid) as url:
+        forbidden = gq.App(app.queue, url=url)
+        with pytest.raises(gq.UnavailableError, match=r"proxy.*403"):
+            forbidden.enqueue("t")
+        assert len(requests) == 1
+        assert gq.Client(app.queue, url=[url, broker.url]).enqueue("t").created
+
+        forbidden.handler("t")(lambda: None)
+        with pytest.raises(gq.UnavailableError, match="403"):
+            gq.Worker(forbidden).run()
+
+
+def test_requests_that_are_too_large_for_a_proxy_are_split(broker: Broker, queue: str) -> None:
+    broker.create_queue(queue, lease_ms=600_000)
+    together = threading.Barrier(20)
+    with proxy(broker, lambda _, body: "413" if len(body) > 25_000 else None) as url:
+        app = gq.App(queue, url=url)
+
+        @app.handler("t")
+        def echo(text: str) -> str:
+            together.wait(PATIENCE)
+            return text
+
+        texts = [f"{number:10000}" for number in range(20)]
+        jobs = app.enqueue_many(map(echo.new_job, texts))
+        with working(app, concurrency=20):
+            assert [job.result(PATIENCE) for job in jobs] == texts
+        with pytest.raises(gq.UnavailableError, match=r"After 1 jobs.*413"):
+            app.enqueue_many([gq.NewJob("other"), gq.NewJob("other", "x" * 25_000)])
+
+
+def test_concurrent_calls_share_a_limited_number_of_connections(app: gq.App, broker: Broker) -> None:
+    held: list[int] = []
+    go = threading.Event()
+
+    def hold(*_: object) -> None:
+        held.append(1)
+        go.wait(PATIENCE)
+
+    async def scenario(client: gq.AsyncClient) -> int:
+        calls = asyncio.gather(*(client.enqueue("t") for _ in range(100)), *(client.job(id).wait() for id in ids))
+        await asyncio.to_thread(eventually, lambda: len(held) >= 128)
+        await asyncio.sleep(0.3)
+        most = len(held)
+        go.set()
+        await calls
+        return most
+
+    ended = app.enqueue("t")
+    ended.cancel()
+    ids = [ended.id] * 100
+    with proxy(broker, hold) as url:
+        assert asyncio.run(scenario(gq.AsyncClient(app.queue, url=url, request_timeout=60, retry_timeout=60))) == 128
 
 
 def test_settlement_is_repeated_until_it_is_confirmed(broker: Broker, queue: str) -> None:

@@ -238,6 +238,63 @@ def test_timeout_ends_the_attempt_and_frees_the_slot(app: gq.App) -> None:
         assert lines[2].endswith(f"in {function}")
 
 
+def test_retry_does_not_start_beside_its_hung_attempt(app: gq.App) -> None:
+    unblock = threading.Event()
+    attempts: list[int] = []
+
+    @app.handler("t")
+    def charge(_: None, job: gq.Job) -> None:
+        attempts.append(job.attempt)
+        unblock.wait(PATIENCE)
+
+    with working(app):
+        job = charge.enqueue(timeout=0.5, max_attempts=3)
+        eventually(lambda: attempts and job.status().attempts)
+        time.sleep(2)  # Long enough for both retries.
+        assert attempts == [1]
+        unblock.set()
+        assert job.wait(PATIENCE).state == "completed"
+
+
+def test_job_that_has_not_started_at_its_timeout_uses_no_attempt(app: gq.App) -> None:
+    entered, unblock = threading.Event(), threading.Event()
+    attempts: list[int] = []
+
+    @app.handler("blocking")
+    async def block_the_loop() -> None:
+        entered.set()
+        unblock.wait(PATIENCE)
+
+    @app.handler("quick")
+    async def quick(_: None, job: gq.Job) -> None:
+        attempts.append(job.attempt)
+
+    with working(app):
+        block_the_loop.enqueue()
+        assert entered.wait(PATIENCE)
+        job = quick.enqueue(timeout=0.5, max_attempts=1)
+        eventually(lambda: job.status().started_at)
+        time.sleep(1)
+        unblock.set()
+        assert job.wait(PATIENCE).state == "completed"
+    assert attempts == [1]
+
+
+def test_timeout_cancels_an_async_handler_behind_a_plain_decorator(app: gq.App) -> None:
+    cancelled = threading.Event()
+
+    async def hang() -> None:
+        try:
+            await asyncio.Event().wait()
+        finally:
+            cancelled.set()
+
+    app.handler("t")(lambda: hang())
+    with working(app):
+        app.enqueue("t", timeout=0.5, max_attempts=1)
+        assert cancelled.wait(PATIENCE)
+
+
 def test_cancellation_reaches_running_handlers(broker: Broker, queue: str) -> None:
     broker.create_queue(queue, lease_ms=6_000)  # The worker notices a cancellation when it renews the lease.
     app = gq.App(queue, url=broker.url)

@@ -14,7 +14,6 @@ from ._client import AsyncClient, AsyncJobHandle
 from ._codec import Duration, Json
 from ._io import io_thread
 from ._models import JobOptions, NewJob
-from ._queue import Queue
 from ._settings import ClientOptions
 
 if TYPE_CHECKING:
@@ -25,15 +24,12 @@ R = TypeVar("R")
 
 
 class _NeverSuspending(AsyncClient):
-    def __init__(self, queue: Queue) -> None:
-        self._queue = queue
+    def __init__(self, client: AsyncClient) -> None:
+        self._queue = client._queue
+        self._calls = client._calls
 
     async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
-        future = io_thread().submit(exchange)
-        try:
-            return future.result()
-        finally:
-            future.cancel()  # An interrupted caller must not leave its request retrying.
+        return io_thread().call(exchange)
 
 
 def _run(coroutine: Coroutine[Any, Any, R]) -> R:
@@ -107,7 +103,7 @@ class Client:
     def __init__(self, queue: str = "jobs", **options: Unpack[ClientOptions]) -> None:
         self.aio = AsyncClient(queue, **options)
         """The same client for asyncio."""
-        self._delegate = _NeverSuspending(self.aio._queue)
+        self._delegate = _NeverSuspending(self.aio)
 
     @property
     def queue(self) -> str:

@@ -13,6 +13,8 @@ from . import __version__
 from ._app import App
 from ._codec import ITEMS_MAX
 from ._errors import GqError
+from ._log import LOG
+from ._signals import limit_exit
 from ._worker import CONCURRENCY, DRAIN_TIMEOUT, Worker
 
 _DESCRIPTION = """\
@@ -49,8 +51,10 @@ def main(arguments: Sequence[str] | None = None, prog: str = "gq-py") -> int:
     app = _load(options.app, command)
     # After the import, so that an application's own logging configuration takes precedence.
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s %(name)s: %(message)s")
+    # By default, dictConfig and fileConfig disable the loggers that exist, which ours did before the import.
+    LOG.logger.disabled = False
     if options.log_level:
-        logging.getLogger("gq").setLevel(options.log_level.upper())
+        LOG.logger.setLevel(options.log_level.upper())
     try:
         worker = Worker(
             app,
@@ -63,12 +67,15 @@ def main(arguments: Sequence[str] | None = None, prog: str = "gq-py") -> int:
         )
     except ValueError as error:
         command.error(str(error))
+    code = 1
     try:
         worker.run()
+        code = 0
     except GqError as error:
         print(f"{command.prog}: error: {error}", file=sys.stderr)
-        return 1
-    return 0
+    finally:
+        limit_exit(code)
+    return code
 
 
 def _add_options(command: argparse.ArgumentParser) -> None:

@@ -8,17 +8,21 @@ import time
 import uuid
 from collections.abc import AsyncIterator, Coroutine, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 
+from ._calls import Calls
 from ._codec import BODY_BYTES, ITEMS_MAX, Duration, Json, items_body, millis, present, seconds, to_json
 from ._errors import (
     BrokerError,
     JobCancelledError,
     JobFailedError,
     NotFoundError,
+    ProxyError,
     ResultDroppedError,
     ResultTimeoutError,
     UnavailableError,
+    UnavailableUntilTimeoutError,
 )
 from ._io import io_thread
 from ._models import (
@@ -43,7 +47,6 @@ if TYPE_CHECKING:
 R = TypeVar("R")
 
 _PAGE = 500
-_RESULT_POLL = 10.0
 
 
 class AsyncClient:
@@ -54,6 +57,7 @@ class AsyncClient:
 
     def __init__(self, queue: str = "jobs", **options: Unpack[ClientOptions]) -> None:
         self._queue = Queue(queue, Transport(resolve(**options)))
+        self._calls = Calls(self._queue)
 
     @property
     def queue(self) -> str:
@@ -68,16 +72,29 @@ class AsyncClient:
     async def enqueue_many(self, jobs: Iterable[NewJob]) -> list[AsyncJobHandle[Any]]:
         """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored."""
         handles: list[AsyncJobHandle[Any]] = []
-        for chunk, body in _chunks(jobs):
-            try:
-                response = await self._send_creating(Request("POST", f"{self._queue.path}/enqueue", body))
-            except BrokerError as error:
-                if not handles:
-                    raise
-                detail = f"After {len(handles)} jobs were enqueued, the next request failed: {error.detail}"
-                raise error.__class__(error.code, error.name, detail) from None
-            handles += map(self._handle, chunk, response["items"])
+        try:
+            for chunk in _chunks(jobs):
+                await self._enqueue_chunk(chunk, handles)
+        except (BrokerError, ProxyError) as error:
+            if not handles:
+                raise
+            stored = f"After {len(handles)} jobs were enqueued, the next request failed:"
+            if isinstance(error, ProxyError):
+                raise ProxyError(f"{stored} {error}") from None
+            raise error.__class__(error.code, error.name, f"{stored} {error.detail}") from None
         return handles
+
+    async def _enqueue_chunk(self, chunk: list[tuple[Json, bytes]], handles: list[AsyncJobHandle[Any]]) -> None:
+        body = items_body(item for _, item in chunk)
+        try:
+            response = await self._send_creating(Request("POST", f"{self._queue.path}/enqueue", body))
+        except ProxyError as error:
+            if error.status != HTTPStatus.REQUEST_ENTITY_TOO_LARGE or len(chunk) == 1:
+                raise
+            await self._enqueue_chunk(chunk[: len(chunk) // 2], handles)
+            await self._enqueue_chunk(chunk[len(chunk) // 2 :], handles)
+        else:
+            handles += map(self._handle, (fields for fields, _ in chunk), response["items"])
 
     def job(self, id: str, *, key: str | None = None) -> AsyncJobHandle[Any]:
         """Returns a handle without sending a request. The key is needed only if several jobs have the id."""
@@ -175,10 +192,10 @@ class AsyncClient:
                 return
 
     async def _send(self, request: Request) -> Json:
-        return await self._on_io_thread(self._queue.transport.send(request))
+        return await self._on_io_thread(self._calls.send(request))
 
     async def _send_creating(self, request: Request) -> Json:
-        return await self._on_io_thread(self._queue.send_creating(request))
+        return await self._on_io_thread(self._calls.send(request, creating=True))
 
     async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
         """The only place where the client suspends, which lets the blocking client replace it."""
@@ -197,16 +214,22 @@ class AsyncJobHandle(Generic[R]):
 
     async def status(self) -> JobStatus:
         """Returns the job's current status."""
-        return await self._get(0)
+        return job_status(await self._client._send(self._status_request()))
 
     async def wait(self, timeout: Duration | None = None) -> JobStatus:
         """Returns the job's status once it has ended in any state, or raises ResultTimeoutError."""
         limit = math.inf if timeout is None else seconds("timeout", timeout)
         deadline = time.monotonic() + limit
         while True:
-            remaining = max(0.0, deadline - time.monotonic())
-            wait = min(_RESULT_POLL, remaining)
-            status = await self._get(wait, min(self._client._queue.transport.settings.retry_timeout, remaining - wait))
+            try:
+                status = await self._poll(deadline) if limit else await self.status()
+            except ProxyError:
+                raise
+            except UnavailableError as error:
+                if time.monotonic() < deadline or not limit:
+                    raise
+                message = f"Job {self.id!r} was not seen to end within {limit:g} s. {error}"
+                raise UnavailableUntilTimeoutError(message) from None
             if status.ended:
                 return status
             if time.monotonic() >= deadline:
@@ -249,10 +272,11 @@ class AsyncJobHandle(Generic[R]):
     def _path(self, *action: str) -> str:
         return self._client._queue.path + path("jobs", self.id, *action)
 
-    async def _get(self, wait: float, retry_timeout: float | None = None) -> JobStatus:
-        query = {"key": self.key or None, "wait_ms": millis("wait", wait)}
-        request = Request("GET", self._path(), query=query, wait=wait, retry_timeout=retry_timeout)
-        return job_status(await self._client._send(request))
+    def _status_request(self) -> Request:
+        return Request("GET", self._path(), query={"key": self.key or None})
+
+    async def _poll(self, until: float) -> JobStatus:
+        return job_status(await self._client._on_io_thread(self._client._calls.poll(self._status_request(), until)))
 
     async def _change(self, action: str, *, repeatable: bool) -> None:
         query = {"key": self.key or None}
@@ -267,18 +291,16 @@ def _identified(job: NewJob) -> Json:
     return fields
 
 
-def _chunks(jobs: Iterable[NewJob]) -> Iterator[tuple[list[Json], bytes]]:
-    chunk: list[Json] = []
-    items: list[bytes] = []
+def _chunks(jobs: Iterable[NewJob]) -> Iterator[list[tuple[Json, bytes]]]:
+    chunk: list[tuple[Json, bytes]] = []
     size = 0
     for job in jobs:
         fields = _identified(job)
         item = to_json(fields)
-        if items and (len(items) == ITEMS_MAX or size + len(item) > BODY_BYTES):
-            yield chunk, items_body(items)
-            chunk, items, size = [], [], 0
-        chunk.append(fields)
-        items.append(item)
+        if chunk and (len(chunk) == ITEMS_MAX or size + len(item) > BODY_BYTES):
+            yield chunk
+            chunk, size = [], 0
+        chunk.append((fields, item))
         size += len(item)
-    if items:
-        yield chunk, items_body(items)
+    if chunk:
+        yield chunk

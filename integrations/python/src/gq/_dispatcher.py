@@ -11,6 +11,7 @@ suspect that the worker holds, which is why other suspects are released before o
 from __future__ import annotations
 
 import asyncio
+import time
 from collections import deque
 from collections.abc import Mapping
 from typing import Any
@@ -19,11 +20,11 @@ from . import _outcomes
 from ._app import Handler
 from ._codec import ITEMS_MAX, Json
 from ._lease import Lease
+from ._log import LOG
 from ._outbox import Outbox, Report
 from ._prefetch import Prefetch
 from ._queue import Queue
-from ._runner import Runner
-from ._transport import LOG
+from ._runner import Outcome, Runner
 
 _HOLD = 1.0
 """How long a job may wait for a handler before it is released to other workers."""
@@ -31,6 +32,8 @@ _GRACE = 1.0
 """How long an interrupted handler keeps its slot."""
 _TRIAL_QUIET = 0.25
 """How long nothing is leased after a suspect starts, which is when it is most likely to crash the worker."""
+_SIGNAL_DELAY = 0.25
+"""How much sooner than the worker itself a handler may notice a signal to their process group."""
 _HUNG_MAX = 1_000
 _READY_BYTES = 16 << 20
 
@@ -56,6 +59,8 @@ class Dispatcher:
         self._trial: Lease | None = None
         self._other_suspects: set[Lease] = set()
         self._hung: set[Lease] = set()
+        self._interrupted: dict[object, Lease] = {}
+        """The attempts that have ended although their handlers have not, by the identity of their jobs."""
         self._accepting = True
         self.running: set[Lease] = set()
         self.outbox = Outbox(queue, self._reported)
@@ -75,6 +80,8 @@ class Dispatcher:
             elif lease.job.type not in self._handlers:
                 error = LookupError(f"The worker has no handler for the job type {lease.job.type!r}.")
                 self._settle(lease, _outcomes.failure(lease.job, error))
+            elif self._is_running(lease):
+                self._release(lease, delay=_HOLD)
             elif not lease.suspect:
                 self._ready.append(lease)
                 self._ready_bytes += lease.size
@@ -120,6 +127,12 @@ class Dispatcher:
 
     def _free(self) -> int:
         return self._concurrency - len(self.running)
+
+    def _is_running(self, lease: Lease) -> bool:
+        """Whether an earlier attempt still runs. If its lease has expired, the worker may not have noticed yet."""
+        return lease.identity in self._interrupted or (
+            lease.suspect and any(each.identity == lease.identity for each in self.running)
+        )
 
     def _overdue(self, lease: Lease, now: float) -> bool:
         return now - lease.received_at >= _HOLD * (2 if lease.renewing else 1)
@@ -173,9 +186,25 @@ class Dispatcher:
             lease.timer = self._loop.call_later(timeout, self._timed_out, lease, timeout)
         self._runner.start(handler, lease)
 
-    def _returned(self, lease: Lease, settlement: Json) -> None:
+    def _returned(self, lease: Lease, outcome: Outcome) -> None:
+        if outcome.signalled and lease.open:
+            if lease.timer:
+                lease.timer.cancel()
+            self._loop.call_later(_SIGNAL_DELAY, self._child_was_signalled, lease, outcome.settlement)
+        else:
+            self._finish(lease, outcome.settlement)
+
+    def _child_was_signalled(self, lease: Lease, failure: Json) -> None:
+        if not self._accepting and lease.open:
+            LOG.warning("job released because the signal ended its child type=%r id=%r", lease.job.type, lease.job.id)
+            self._release(lease)
+        self._finish(lease, failure)
+
+    def _finish(self, lease: Lease, settlement: Json) -> None:
         self._settle(lease, settlement)
         self._hung.discard(lease)
+        if self._interrupted.get(lease.identity) is lease:
+            del self._interrupted[lease.identity]
         self._vacate(lease)
 
     def _vacate(self, lease: Lease) -> None:
@@ -188,10 +217,18 @@ class Dispatcher:
         self._dispatch()
 
     def _timed_out(self, lease: Lease, timeout: float) -> None:
-        self._settle(lease, _outcomes.timeout(lease.job, timeout, self._runner.stack(lease)))
+        if lease.claim():
+            LOG.warning("job released because its handler could not start type=%r id=%r", lease.job.type, lease.job.id)
+            self._release(lease)
+        elif (left := timeout - (time.monotonic() - lease.called_at if lease.called_at else 0)) > 0:
+            lease.timer = self._loop.call_later(left, self._timed_out, lease, timeout)
+            return
+        else:
+            self._settle(lease, _outcomes.timeout(lease.job, timeout, self._runner.stack(lease)))
         self._interrupt(lease)
 
     def _interrupt(self, lease: Lease) -> None:
+        self._interrupted[lease.identity] = lease
         self._runner.interrupt(lease)
         if lease.timer:
             lease.timer.cancel()
@@ -201,7 +238,8 @@ class Dispatcher:
         if len(self._hung) >= _HUNG_MAX and self._accepting:
             LOG.error("too many hung handlers, restart this worker hung=%d", len(self._hung))
             return
-        LOG.warning("handler has not returned, continuing without it type=%r id=%r", lease.job.type, lease.job.id)
+        job = lease.job
+        LOG.warning("handler has not returned, continuing with other jobs only type=%r id=%r", job.type, job.id)
         self._hung.add(lease)
         self._vacate(lease)
 

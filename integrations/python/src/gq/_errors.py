@@ -39,6 +39,12 @@ class UnavailableError(GqError):
     """The seconds that the brokers asked the client to wait."""
 
 
+class ProxyError(UnavailableError):
+    """A proxy, or a server that is no broker, rejected the request with a status that a retry does not change."""
+
+    status: int = 0
+
+
 class TlsError(GqError):
     """The TLS handshake failed with every broker."""
 
@@ -72,6 +78,10 @@ class ResultDroppedError(JobError):
 
 class ResultTimeoutError(GqError, TimeoutError):
     """The job did not end in time. It is not cancelled."""
+
+
+class UnavailableUntilTimeoutError(ResultTimeoutError, UnavailableError):
+    """The wait for a job reached its timeout, and no broker responded to the last request."""
 
 
 class PermanentError(Exception):

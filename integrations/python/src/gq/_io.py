@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import asyncio
 import os
-import selectors
 import threading
 from collections.abc import Coroutine
 from concurrent.futures import Future
@@ -16,16 +15,17 @@ from typing import Any, TypeVar
 
 import aiohttp
 
+from ._threads import Loop, latch, start_daemon
+
 T = TypeVar("T")
 
 
 class IoThread:
     def __init__(self) -> None:
-        # A forked child would share an epoll instance with its parent, and could unregister the parent's sockets.
-        selector = getattr(selectors, "PollSelector", selectors.SelectSelector)()
-        self.loop = asyncio.SelectorEventLoop(selector)
+        self.loop = Loop()
         self._session: aiohttp.ClientSession | None = None
-        threading.Thread(target=self._run, name="gq-io", daemon=True).start()
+        self._started = False
+        self._lock = threading.Lock()
 
     def _run(self) -> None:
         # This frame keeps `self` alive, so a forked child never finalizes the connections of its parent.
@@ -40,7 +40,47 @@ class IoThread:
         return self._session
 
     def submit(self, coroutine: Coroutine[Any, Any, T]) -> Future[T]:
+        try:
+            self._start()
+        except RuntimeError:
+            coroutine.close()
+            raise
         return asyncio.run_coroutine_threadsafe(coroutine, self.loop)
+
+    def call(self, coroutine: Coroutine[Any, Any, T]) -> T:
+        """Blocks until the coroutine has ended. If no thread can start, the caller runs the event loop meanwhile."""
+        try:
+            self._start()
+        except RuntimeError:
+            with self._lock:
+                return self.loop.run_until_complete(coroutine)
+        wait, release = latch()
+        tasks: list[asyncio.Task[T]] = []
+
+        def start() -> None:
+            tasks.append(self.loop.create_task(coroutine))
+            tasks[0].add_done_callback(lambda _: release())
+
+        self.loop.call_soon_threadsafe(start)
+        try:
+            wait()
+        except BaseException:
+            # An interrupted caller must not leave its request retrying.
+            self.loop.call_soon_threadsafe(_abandon, tasks)
+            raise
+        return tasks[0].result()
+
+    def _start(self) -> None:
+        if not self._started:
+            with self._lock:
+                if not self._started:
+                    start_daemon("gq-io", self._run)
+                    self._started = True
+
+
+def _abandon(tasks: list[asyncio.Task[T]]) -> None:
+    if not tasks[0].cancel():
+        tasks[0].exception()  # Otherwise asyncio logs that it was never retrieved.
 
 
 # Both are keyed by process id, because a forked child inherits neither the thread nor a usable lock.

@@ -17,13 +17,19 @@ class Lease:
     def __init__(self, fields: Json, requested_at: float, received_at: float) -> None:
         self.id: str = fields["lease"]
         self.job = Job(fields)
+        record = fields["record"]
+        self.identity = (self.job.id, self.job.key) if self.job.id else (record["partition"], record["offset"])
+        """The same for all attempts of a job."""
         self.duration_ms: int = fields["lease_ms"]
         self.timeout: float = fields.get("timeout_ms", 0) / 1000
         self.suspect: bool = fields["isolation"] != "none"
         self.exclusive: bool = fields["isolation"] == "exclusive"
-        self.size: int = fields["record"].get("value", {}).get("size", 0)
+        self.size: int = record.get("value", {}).get("size", 0)
         self.received_at = received_at
         self.started_at: float | None = None
+        """When the job was given a slot."""
+        self.called_at: float | None = None
+        """When its handler was called, which waits for a thread or for the application's event loop."""
         self.timer: asyncio.TimerHandle | None = None
         self.open = True
         """False once the attempt has an outcome, or the lease is lost."""
@@ -32,6 +38,14 @@ class Lease:
         self._renewed_at = requested_at
         self._confirmed_at = received_at
         self._progress_sent = ""
+        self._unclaimed = [True]
+
+    def claim(self) -> bool:
+        """Returns True once: to the thread that calls the handler, or to the one that prevents this."""
+        try:
+            return self._unclaimed.pop()
+        except IndexError:
+            return False
 
     def may_start(self, now: float) -> bool:
         return now - self._confirmed_at <= _TRUST and self._used(now) < 0.9

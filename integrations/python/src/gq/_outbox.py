@@ -5,18 +5,22 @@ from __future__ import annotations
 import asyncio
 from collections import deque
 from collections.abc import Callable
+from http import HTTPStatus
 from typing import NamedTuple
 
 from ._codec import BODY_BYTES, ITEMS_MAX, Json, items_body, to_json
-from ._errors import BrokerError, TlsError, TokenError, UnavailableError
+from ._errors import BrokerError, ProxyError, TlsError, TokenError, UnavailableError
 from ._lease import Lease
+from ._log import LOG
 from ._queue import MISSING, Queue
-from ._transport import LOG, Request, is_transient
+from ._transport import Request, is_transient
 
 _OVERTAKE_AFTER = 0.2
 """A request that waits for an election must not hold up the renewals of other partitions for longer."""
 _RETRY_PAUSE = 0.2
 _OUTAGE_RETRY = 10.0
+_ABOUT_THE_BODY = (HTTPStatus.BAD_REQUEST, HTTPStatus.FORBIDDEN, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
+"""With these, a proxy or firewall may reject one item or their sum. It returns others while its routes change."""
 _BACKLOG_ITEMS = 2 * ITEMS_MAX
 _BACKLOG_BYTES = 16 << 20
 
@@ -108,6 +112,12 @@ class Outbox:
         try:
             return [outcome.get("error") for outcome in (await transport.send(request))["items"]]
         except (UnavailableError, TlsError, TokenError) as error:
+            if isinstance(error, ProxyError) and error.status in _ABOUT_THE_BODY:
+                if middle := len(batch) // 2:
+                    return await self._exchange(batch[:middle]) + await self._exchange(batch[middle:])
+                if not batch[0].renews:
+                    LOG.warning("job will run again id=%r cause=%s", batch[0].lease.job.id, error)
+                    return [{"detail": str(error), "retriable": False, "outcome_unknown": False}]
             LOG.debug("settlements will be sent again cause=%s", error)
             return [{"retriable": True}] * len(batch)
         except BrokerError as error:

@@ -2,19 +2,24 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import traceback
 from collections.abc import Sequence
+from concurrent.futures import BrokenExecutor
+from subprocess import CalledProcessError
 from types import FrameType, TracebackType
 
 from ._codec import Json, millis, shorten, to_json
 from ._errors import PermanentError, RetryError
 from ._job import Job
-from ._transport import LOG
+from ._log import LOG
+from ._signals import SIGNALS
 
 _RESULT_BYTES_MAX = 64 << 10
 _CAUSE_MAX = 4_000
 _SUMMARY_MAX = 500
+_CHAIN_MAX = 8
 _PACKAGE = os.path.dirname(__file__) + os.sep
 
 # The broker records a result as dropped only if it is too large, so this is the shortest that has that effect.
@@ -27,7 +32,7 @@ def completion(job: Job, result: object) -> Json:
         return {"complete": {}}
     try:
         encoded = to_json(result)
-    except Exception as error:
+    except BaseException as error:
         LOG.warning("result dropped because it is not JSON type=%r id=%r cause=%s", job.type, job.id, error)
         return _DROPPED
     if len(encoded) > _RESULT_BYTES_MAX:
@@ -37,17 +42,35 @@ def completion(job: Job, result: object) -> Json:
 
 
 def failure(job: Job, error: BaseException) -> Json:
-    frames = _handler_frames(error.__traceback__)
-    LOG.warning(
-        "job failed type=%r id=%r attempt=%d", job.type, job.id, job.attempt, exc_info=(type(error), error, frames)
-    )
-    trace = traceback.format_exception(type(error), error, frames)
-    fields: Json = {"cause": _cause(f"{type(error).__name__}: {_message(error)}", trace)}
-    if isinstance(error, PermanentError):
-        fields["retry"] = False
-    elif isinstance(error, RetryError):
-        fields["delay_ms"] = millis("delay", error.delay)
+    """Never raises, whatever the error's own methods do."""
+    fields: Json = {"cause": type(error).__name__[:_SUMMARY_MAX]}
+    with contextlib.suppress(BaseException):
+        if isinstance(error, PermanentError):
+            fields["retry"] = False
+        elif isinstance(error, RetryError):
+            fields["delay_ms"] = millis("delay", error.delay)
+    with contextlib.suppress(BaseException):
+        frames = _handler_frames(error.__traceback__)
+        LOG.warning(
+            "job failed type=%r id=%r attempt=%d", job.type, job.id, job.attempt, exc_info=(type(error), error, frames)
+        )
+        summary = f"{type(error).__name__}: {_message(error)}"
+        fields["cause"] = _cause(summary, [])
+        fields["cause"] = _cause(summary, traceback.format_exception(type(error), error, frames))
     return {"fail": fields}
+
+
+def caused_by_signal(error: BaseException | None) -> bool:
+    """Whether a child process may have ended because its whole process group received SIGTERM or SIGINT."""
+    for _ in range(_CHAIN_MAX):
+        if error is None or isinstance(error, PermanentError):
+            break
+        if isinstance(error, BrokenExecutor | KeyboardInterrupt):
+            return True
+        if isinstance(error, CalledProcessError):
+            return any(getattr(error, "returncode", 0) in (-number, 128 + number) for number in SIGNALS)
+        error = error.__cause__ or error.__context__
+    return False
 
 
 def timeout(job: Job, seconds: float, stack: Sequence[tuple[FrameType, int]]) -> Json:

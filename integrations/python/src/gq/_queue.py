@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+import time
 
 from ._codec import Json, to_json
 from ._errors import BrokerError, NotFoundError
-from ._transport import LOG, Request, Transport, path
+from ._log import LOG
+from ._transport import Request, Transport, path
 
 _PARTITIONS = 6
 MISSING = ("UNKNOWN_QUEUE", "UNKNOWN_TOPIC")
@@ -29,16 +31,16 @@ class Queue:
             except NotFoundError as error:
                 if error.name not in MISSING or not self.transport.settings.create_queue:
                     raise
-                await self._create(error)
-            await asyncio.sleep(pause)
+                await self._create(error, request.deadline)
+            await asyncio.sleep(min(pause, request.deadline - time.monotonic()))
         return await self.transport.send(request)
 
-    async def _create(self, missing: NotFoundError) -> None:
+    async def _create(self, missing: NotFoundError, deadline: float) -> None:
         try:
-            await self._put({"jobs": True, "partitions": _PARTITIONS})
+            await self._put({"jobs": True, "partitions": _PARTITIONS}, deadline)
         except BrokerError as error:
             if error.name == "TOPIC_EXISTS":
-                await self._put({"jobs": True})
+                await self._put({"jobs": True}, deadline)
                 LOG.warning("the new queue skips the jobs that its topic already holds queue=%s", self.name)
             elif error.name == "UNAUTHORIZED":
                 detail = f"Queue {self.name} does not exist, and this user may not create it: {error.detail}"
@@ -46,9 +48,9 @@ class Queue:
             else:
                 raise
 
-    async def _put(self, definition: Json) -> None:
+    async def _put(self, definition: Json, deadline: float) -> None:
         try:
-            created = await self.transport.send(Request("PUT", self.path, to_json(definition)))
+            created = await self.transport.send(Request("PUT", self.path, to_json(definition), deadline=deadline))
             LOG.info("created job queue queue=%s partitions=%d", self.name, created["partitions"])
         except BrokerError as error:
             if error.name != "QUEUE_EXISTS":

@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
+import _thread
 import asyncio
 import contextvars
 import inspect
 import sys
-import threading
+import time
 import traceback
 from collections import deque
-from collections.abc import Callable
-from queue import SimpleQueue
+from collections.abc import Awaitable, Callable
 from types import FrameType
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
 
 from . import _outcomes
 from ._app import Handler
 from ._codec import Json
 from ._job import Job
 from ._lease import Lease
+from ._pool import Pool
+from ._threads import native
 
 T = TypeVar("T")
 
@@ -44,37 +46,44 @@ class _Mailbox(Generic[T]):
             self._receive(self._items.popleft())
 
 
+class Outcome(NamedTuple):
+    settlement: Json
+    signalled: bool = False
+    """Whether it is a failure that a signal to the worker's process group would cause."""
+
+
+_Call: TypeAlias = Callable[[], Awaitable[object]]
+_RELEASED = Outcome({"release": {}})
+
+
 class Runner:
-    """Used on the I/O thread, where it also calls `on_return` with the settlement of each handler that returns.
+    """Used on the I/O thread, where it also calls `on_return` exactly once for each lease that it is given.
 
     The threads are daemons, unlike those of ThreadPoolExecutor, so that a hung handler cannot prevent the exit.
     """
 
-    def __init__(self, handler_loop: asyncio.AbstractEventLoop, on_return: Callable[[Lease, Json], None]) -> None:
+    def __init__(self, handler_loop: asyncio.AbstractEventLoop, on_return: Callable[[Lease, Outcome], None]) -> None:
         self._handler_loop = handler_loop
         self._on_return = on_return
         self._returns = _Mailbox(asyncio.get_running_loop(), self._returned)
         self._for_loop = _Mailbox(handler_loop, self._start_task)
-        self._for_threads: SimpleQueue[tuple[Handler[Any, Any], Lease] | None] = SimpleQueue()
-        self._thread_count = 0
+        self._pool = Pool("gq-handler")
         self._blocking: set[Lease] = set()
+        self._thread_id: Callable[[], int] = native(_thread, "get_ident")
         self._thread_ids: dict[Lease, int] = {}
-        self._tasks: dict[Lease, asyncio.Task[Json]] = {}
+        self._tasks: dict[Lease, asyncio.Task[Outcome]] = {}
 
     def start(self, handler: Handler[Any, Any], lease: Lease) -> None:
         if handler._is_async:
-            self._for_loop.put((handler, lease))
-            return
-        self._blocking.add(lease)
-        self._for_threads.put((handler, lease))
-        if len(self._blocking) > self._thread_count:
-            threading.Thread(target=self._serve, name=f"gq-handler-{self._thread_count}", daemon=True).start()
-            self._thread_count += 1
+            self._for_loop.put((lease, handler))
+        else:
+            self._blocking.add(lease)
+            # Context variables that one job sets must not leak into the next.
+            self._pool.submit(lambda: contextvars.Context().run(self._call, handler, lease), len(self._blocking))
 
     def interrupt(self, lease: Lease) -> None:
         lease.job._cancelled.set()
-        if lease not in self._blocking:
-            self._handler_loop.call_soon_threadsafe(self._cancel_task, lease)
+        self._handler_loop.call_soon_threadsafe(self._cancel_task, lease)
 
     def stack(self, lease: Lease) -> list[tuple[FrameType, int]]:
         """Returns where a handler is, outermost frame first."""
@@ -88,51 +97,64 @@ class Runner:
         return frames[1:]
 
     def close(self) -> None:
-        for _ in range(self._thread_count):
-            self._for_threads.put(None)
+        self._pool.close()
 
-    def _returned(self, returned: tuple[Lease, Json]) -> None:
+    def _returned(self, returned: tuple[Lease, Outcome]) -> None:
         self._blocking.discard(returned[0])
         self._on_return(*returned)
 
-    def _serve(self) -> None:
-        for handler, lease in iter(self._for_threads.get, None):
-            self._thread_ids[lease] = threading.get_ident()
-            # Context variables that one job sets must not leak into the next.
-            settlement = contextvars.Context().run(self._call, handler, lease.job)
-            del self._thread_ids[lease]
-            self._returns.put((lease, settlement))
-
-    def _call(self, handler: Handler[Any, Any], job: Job) -> Json:
+    def _call(self, handler: Handler[Any, Any], lease: Lease) -> None:
+        if not _may_call(lease):
+            self._returns.put((lease, _RELEASED))
+            return
+        self._thread_ids[lease] = self._thread_id()
         try:
-            result = handler._invoke(job)
+            result = handler._invoke(lease.job)
             if inspect.iscoroutine(result):  # A plain decorator can hide that a handler is async.
-                result = asyncio.run_coroutine_threadsafe(result, self._handler_loop).result()
+                self._handler_loop.call_soon_threadsafe(self._create_task, lease, lambda: result)
+                return
+            outcome = Outcome(_outcomes.completion(lease.job, result))
         except BaseException as error:
-            return _outcomes.failure(job, error)
-        return _outcomes.completion(job, result)
+            outcome = _failure(lease.job, error)
+        finally:
+            del self._thread_ids[lease]
+        self._returns.put((lease, outcome))
 
-    def _start_task(self, work: tuple[Handler[Any, Any], Lease]) -> None:
-        handler, lease = work
-        task = self._tasks[lease] = asyncio.create_task(_await(handler, lease.job))
+    def _start_task(self, work: tuple[Lease, Handler[Any, Any]]) -> None:
+        lease, handler = work
+        self._create_task(lease, lambda: handler._invoke(lease.job))
+
+    def _create_task(self, lease: Lease, call: _Call) -> None:
+        task = self._tasks[lease] = asyncio.create_task(_await(lease, call))
         task.add_done_callback(lambda _: self._task_done(lease))
 
     def _task_done(self, lease: Lease) -> None:
         task = self._tasks.pop(lease)
-        self._returns.put((lease, {"release": {}} if task.cancelled() else task.result()))
+        self._returns.put((lease, _RELEASED if task.cancelled() else task.result()))
 
     def _cancel_task(self, lease: Lease) -> None:
         if task := self._tasks.get(lease):
             task.cancel()
 
 
-async def _await(handler: Handler[Any, Any], job: Job) -> Json:
+def _may_call(lease: Lease) -> bool:
+    if lease.job.cancelled or (lease.called_at is None and not lease.claim()):
+        return False
+    lease.called_at = lease.called_at or time.monotonic()
+    return True
+
+
+def _failure(job: Job, error: BaseException) -> Outcome:
+    return Outcome(_outcomes.failure(job, error), _outcomes.caused_by_signal(error))
+
+
+async def _await(lease: Lease, call: _Call) -> Outcome:
+    if not _may_call(lease):
+        return _RELEASED
     try:
-        result = await handler._invoke(job)
-    except GeneratorExit:
-        raise
+        result = await call()
     except BaseException as error:
-        if job.cancelled and isinstance(error, asyncio.CancelledError):
-            raise
-        return _outcomes.failure(job, error)
-    return _outcomes.completion(job, result)
+        if lease.job.cancelled and isinstance(error, asyncio.CancelledError | GeneratorExit):
+            return _RELEASED
+        return _failure(lease.job, error)
+    return Outcome(_outcomes.completion(lease.job, result))

@@ -7,10 +7,11 @@ from collections.abc import Callable
 
 from ._codec import Json, to_json
 from ._dispatcher import Dispatcher
-from ._errors import GqError, NotFoundError, TlsError, TokenError, UnavailableError
+from ._errors import GqError, NotFoundError, ProxyError, TlsError, TokenError, UnavailableError
 from ._lease import Lease
+from ._log import LOG
 from ._queue import MISSING, Queue
-from ._transport import LOG, Request
+from ._transport import Request
 
 _POLL = 2.0
 """Short, because a stopping worker awaits its last poll: cancelling it could strand the leases on their way."""
@@ -104,7 +105,7 @@ class Session:
     def _is_fatal(self, error: GqError) -> bool:
         if isinstance(error, NotFoundError):
             return error.name not in MISSING
-        return isinstance(error, TlsError | TokenError) and not self._connected_once
+        return isinstance(error, ProxyError | TlsError | TokenError) and not self._connected_once
 
     async def _connect(self) -> float:
         """Returns the queue's lease duration."""

@@ -7,20 +7,17 @@ import base64
 import contextlib
 import inspect
 import json
-import logging
 import random
-import threading
 import time
 import weakref
 from collections.abc import Awaitable, Callable
-from concurrent.futures import Future
 from typing import TypeAlias
 
 from ._errors import TokenError
+from ._log import LOG
+from ._threads import Loop, call_on_daemon
 
 TokenFunction: TypeAlias = Callable[[], str | Awaitable[str]]
-
-LOG = logging.getLogger("gq")
 
 _INTERVAL_MIN = 0.5
 _BACKOFF_MAX = 5.0
@@ -127,30 +124,23 @@ def _call_if_alive(method: weakref.WeakMethod[Callable[[], None]]) -> None:
 
 
 async def _call(source: TokenFunction) -> str:
-    """Uses a daemon thread, so that a source which hangs delays neither the leases nor the exit of the process."""
-    result: Future[str] = Future()
-    result.set_running_or_notify_cancel()
-
-    def run() -> None:
+    def obtain() -> str:
         try:
             value = source()
-            result.set_result(_checked(asyncio.run(_awaited(value)) if inspect.isawaitable(value) else value))
-        except (NoTokenError, TokenError) as error:
-            result.set_exception(error)
+            if inspect.isawaitable(value):
+                with contextlib.closing(Loop()) as loop:
+                    value = loop.run_until_complete(value)
+                    loop.run_until_complete(loop.shutdown_asyncgens())
+            return _checked(value)
+        except (NoTokenError, TokenError):
+            raise
         except BaseException as error:
-            result.set_exception(NoTokenError(f"the token function raised {type(error).__name__}: {error}"))
+            raise NoTokenError(f"the token function raised {type(error).__name__}: {error}") from None
 
     try:
-        threading.Thread(target=run, name="gq-token", daemon=True).start()
-        return await asyncio.wait_for(asyncio.wrap_future(result), _CALL_TIMEOUT)
+        return await asyncio.wait_for(call_on_daemon("gq-token", obtain), _CALL_TIMEOUT)
     except asyncio.TimeoutError:
         raise NoTokenError(f"the source has not returned one within {_CALL_TIMEOUT:g} s") from None
-    except RuntimeError as error:
-        raise NoTokenError(f"no thread is available for the source: {error}") from None
-
-
-async def _awaited(value: Awaitable[str]) -> str:
-    return await value
 
 
 def _checked(value: object) -> str:

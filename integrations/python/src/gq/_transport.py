@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
-import logging
+import math
 import random
 import time
 from collections.abc import Mapping
@@ -16,14 +16,15 @@ import aiohttp
 from yarl import URL
 
 from ._codec import Json, present
-from ._errors import BrokerError, NotFoundError, TlsError, UnavailableError
+from ._errors import BrokerError, NotFoundError, ProxyError, TlsError, UnavailableError
 from ._io import io_thread
+from ._log import LOG
 from ._settings import Settings
 from ._tokens import NoTokenError
 
-LOG = logging.getLogger("gq")
-
 _CONNECT_TIMEOUT = 3.0
+LAST_RESPONSE = 1.0
+"""How long after a deadline a response may arrive, so that the last attempt does not hide why the others failed."""
 _BACKOFF_FIRST = 0.05
 _BACKOFF_MAX = 2.0
 
@@ -47,6 +48,9 @@ class Request:
     """Whether it may be sent again after an attempt with an unknown outcome."""
     request_timeout: float | None = None
     retry_timeout: float | None = None
+    """The time after which no further round of the brokers starts."""
+    deadline: float = math.inf
+    """The same as a monotonic time. Shortly after it, the last round is abandoned too."""
 
 
 @dataclass
@@ -59,6 +63,7 @@ class _AttemptError(Exception):
     throttled: bool = False
     tls: bool = False
     no_token: bool = False
+    final_status: int = 0
 
 
 class Transport:
@@ -70,7 +75,7 @@ class Transport:
 
     async def send(self, request: Request) -> Json:
         patience = self.settings.retry_timeout if request.retry_timeout is None else request.retry_timeout
-        deadline = time.monotonic() + request.wait + patience
+        deadline = min(request.deadline, time.monotonic() + request.wait + patience)
         backoff = _BACKOFF_FIRST
         warned = False
         while True:
@@ -81,6 +86,9 @@ class Transport:
             reasons = "; ".join(f"{url}: {failure.reason}" for url, failure in failures.items())
             if all(failure.tls for failure in failures.values()):
                 raise TlsError(f"The TLS handshake failed ({reasons}). Check tls_ca or GQ_TLS_CA, and the URLs.")
+            statuses = [failure.final_status for failure in failures.values()]
+            if all(statuses) or statuses[-1] == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+                raise _proxy_error(statuses[-1], reasons)
             retry_after = max(failure.retry_after for failure in failures.values())
             pause = max(backoff * random.uniform(0.5, 1), retry_after)
             if time.monotonic() + pause > deadline:
@@ -104,7 +112,7 @@ class Transport:
             except _AttemptError as failure:
                 LOG.debug("request failed url=%s path=%s cause=%s", urls[index], request.path, failure.reason)
                 failures[urls[index]] = failure
-                if failure.throttled or failure.no_token:
+                if failure.throttled or failure.no_token or failure.final_status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
                     break
                 if self._current == index:
                     self._current = (index + 1) % len(urls)
@@ -113,22 +121,23 @@ class Transport:
                         f"The request to {urls[index]} may have taken effect ({failure.reason}). "
                         "Check that before you repeat it."
                     ) from None
+                if time.monotonic() >= request.deadline + LAST_RESPONSE:
+                    break
         return None
 
     async def _attempt(self, url: str, request: Request) -> Json:
         tokens = self.settings.token
         if isinstance(tokens, str):
             return await self._exchange(url, request, tokens)
-        timeout = request.request_timeout or self.settings.request_timeout
         try:
-            token = await tokens.get(timeout)
+            token = await tokens.get(self._timeout(request, 0))
             try:
                 return await self._exchange(url, request, token)
             except BrokerError as error:
                 if error.name not in ("LOGIN_EXPIRED", "UNAUTHENTICATED"):
                     raise
                 tokens.reject(token)
-                if (renewed := await tokens.get(timeout)) == token:
+                if (renewed := await tokens.get(self._timeout(request, 0))) == token:
                     raise
             return await self._exchange(url, request, renewed)
         except NoTokenError as error:
@@ -138,12 +147,17 @@ class Transport:
                 raise
             raise _AttemptError("the token has expired, and its source has no valid one yet", no_token=True) from None
 
+    def _timeout(self, request: Request, wait: float) -> float:
+        """Is positive, because zero means no limit to aiohttp."""
+        timeout = wait + (request.request_timeout or self.settings.request_timeout)
+        return max(0.001, min(timeout, request.deadline + LAST_RESPONSE - time.monotonic()))
+
     async def _exchange(self, url: str, request: Request, token: str) -> Json:
         headers = {"Content-Type": "application/json"}
         if token:
             headers["Authorization"] = f"Bearer {token}"
         query = urlencode(present(request.query), quote_via=quote)
-        timeout = request.request_timeout or self.settings.request_timeout
+        timeout = self._timeout(request, request.wait)
         try:
             async with io_thread().session.request(
                 request.method,
@@ -152,7 +166,7 @@ class Transport:
                 headers=headers,
                 ssl=self.settings.tls or True,
                 allow_redirects=False,
-                timeout=aiohttp.ClientTimeout(total=request.wait + timeout, sock_connect=_CONNECT_TIMEOUT),
+                timeout=aiohttp.ClientTimeout(total=timeout, sock_connect=_CONNECT_TIMEOUT, ceil_threshold=math.inf),
             ) as response:
                 return _parse(response, await response.read())
         except aiohttp.ClientSSLError as error:
@@ -160,7 +174,7 @@ class Transport:
         except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError) as error:
             raise _AttemptError("cannot connect" if _is_refusal(error) else str(error)) from error
         except asyncio.TimeoutError as error:
-            raise _AttemptError(f"no response within {request.wait + timeout:g} s", outcome_unknown=True) from error
+            raise _AttemptError(f"no response within {round(timeout, 2):g} s", outcome_unknown=True) from error
         except (aiohttp.ClientError, OSError) as error:
             raise _AttemptError(f"{type(error).__name__}: {error}", outcome_unknown=True) from error
 
@@ -188,7 +202,18 @@ def _parse(response: aiohttp.ClientResponse, body: bytes) -> Json:
                 raise _rejection(response.status, document)
             reason = f"{document['name']}: {document['detail']}"
             raise _AttemptError(reason, document["outcome_unknown"], retry_after, throttled)
-    raise _AttemptError(f"status {response.status} without a gq response", not throttled, retry_after, throttled)
+    reason = f"status {response.status} without a gq response"
+    if 300 <= response.status < 500 and not throttled and response.status != HTTPStatus.REQUEST_TIMEOUT:
+        raise _AttemptError(reason, final_status=response.status)
+    raise _AttemptError(reason, not throttled, retry_after, throttled)
+
+
+def _proxy_error(status: int, reasons: str) -> ProxyError:
+    too_large = status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE
+    advice = "Raise its limit for request bodies." if too_large else "Check its rules, and url or GQ_HTTP_URL."
+    error = ProxyError(f"A proxy or another server rejected the request ({reasons}). {advice}")
+    error.status = status
+    return error
 
 
 def is_transient(problem: Json) -> bool:

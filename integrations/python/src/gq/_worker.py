@@ -5,17 +5,16 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import os
-import signal
 import socket
-import threading
 import uuid
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from ._app import App
 from ._codec import ITEMS_MAX, Duration, seconds
 from ._dispatcher import Dispatcher
 from ._io import io_thread
 from ._session import Session
+from ._signals import stopping_on_signals
 
 CONCURRENCY = 8
 DRAIN_TIMEOUT = 25.0
@@ -67,8 +66,9 @@ class Worker:
 
         Outages are waited out. An error that no retry can fix, such as a revoked token, is raised after the drain.
         """
+        io_thread()  # Its creation takes a lock, which a signal handler must not wait for.
         # asyncio.run would wait forever for a handler that ignores its cancellation.
-        with contextlib.closing(asyncio.new_event_loop()) as loop, self._stopping_on_signals():
+        with contextlib.closing(asyncio.new_event_loop()) as loop, stopping_on_signals(self.stop):
             loop.run_until_complete(self.serve())
             loop.run_until_complete(loop.shutdown_asyncgens())
 
@@ -103,26 +103,3 @@ class Worker:
         self._session = Session(self._queue, dispatcher, identity)
         if not self._stopped:
             await self._session.run(self._drain_timeout)
-
-    @contextlib.contextmanager
-    def _stopping_on_signals(self) -> Iterator[None]:
-        if threading.current_thread() is not threading.main_thread():
-            yield
-            return
-        io_thread()  # Its start takes a lock, which a signal handler must not wait for.
-        pid = os.getpid()
-        signalled = False
-
-        def on_signal(number: int, _: object) -> None:
-            nonlocal signalled
-            if signalled or os.getpid() != pid:  # A child that a handler has forked inherits this function.
-                os._exit(128 + number)
-            signalled = True
-            self.stop()
-
-        previous = {number: signal.signal(number, on_signal) for number in (signal.SIGTERM, signal.SIGINT)}
-        try:
-            yield
-        finally:
-            for number, handler in previous.items():
-                signal.signal(number, handler)
