@@ -1,6 +1,7 @@
 // The encoding of payloads and results, which the Python and Spring libraries share.
 
 import { isUtf8 } from 'node:buffer';
+import { types } from 'node:util';
 import { invalid } from './checks.js';
 import type * as wire from './wire.js';
 
@@ -45,10 +46,33 @@ export function rawBytes(bytes: wire.Bytes | undefined): Buffer {
 
 function toJson(name: string, value: unknown): string | undefined {
   if (value === undefined || value === null) return undefined;
-  // JSON.stringify would turn these into an empty object.
-  const text: string | undefined = value instanceof Map || value instanceof Set ? undefined : JSON.stringify(value);
-  if (text === undefined) throw invalid(name, value, 'a value that JSON can represent');
+  const text: string | undefined = JSON.stringify(value);
+  const lost = text === undefined ? { path: '', value } : findLost(value);
+  if (lost) throw invalid(name + lost.path, lost.value, 'a value that JSON can represent');
   return text;
+}
+
+/** Finds what JSON.stringify turns into null or an empty object. The value has no cycle, because that has accepted it. */
+function findLost(value: unknown): { path: string; value: unknown } | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : { path: '', value };
+  if (typeof value !== 'object' || value === null) return undefined;
+  if (typeof (value as { toJSON?: unknown }).toJSON === 'function') {
+    return types.isDate(value) && Number.isNaN(value.getTime()) ? { path: '', value } : undefined;
+  }
+  const array = Array.isArray(value);
+  if (!array && Object.getPrototypeOf(value) !== Object.prototype && isOpaque(value)) return { path: '', value };
+  for (const key of array ? value.keys() : Object.keys(value)) {
+    const lost = findLost((value as Record<string, unknown>)[key]);
+    if (lost) return { path: (array ? `[${key}]` : `.${key}`) + lost.path, value: lost.value };
+  }
+  return undefined;
+}
+
+/** Built-in types such as Map, Promise and URLSearchParams have a tag, and keep their contents outside their properties. */
+function isOpaque(value: object): boolean {
+  if (types.isNativeError(value)) return true;
+  const tagged = Object.prototype.toString.call(value) !== '[object Object]';
+  return tagged && !types.isBoxedPrimitive(value) && !types.isTypedArray(value) && Object.keys(value).length === 0;
 }
 
 function bufferOf(bytes: Uint8Array): Buffer {

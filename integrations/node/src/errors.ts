@@ -1,6 +1,10 @@
 import { inspect } from 'node:util';
 import { checkNumber, YEAR_MS } from './checks.js';
 
+// An application can have several copies of this package, each with its own classes.
+const PERMANENT = Symbol.for('gq-jobs.PermanentError');
+const RETRY = Symbol.for('gq-jobs.RetryError');
+
 /** A request failed, or a broker rejected it. */
 export class GqError extends Error {
   override name = 'GqError';
@@ -52,6 +56,9 @@ export class RetryError extends Error {
   }
 }
 
+Object.defineProperty(PermanentError.prototype, PERMANENT, { value: true });
+Object.defineProperty(RetryError.prototype, RETRY, { value: true });
+
 /** An attempt, or the wait for a result, exceeded its timeout. */
 export class TimeoutError extends Error {
   override name = 'TimeoutError';
@@ -75,6 +82,16 @@ export class ResultDroppedError extends Error {
 /** @internal */
 export function hasCode(error: unknown, ...codes: string[]): error is GqError {
   return error instanceof GqError && codes.includes(error.code);
+}
+
+/** @internal Returns what a handler requests with this error. It never throws, whatever the handler threw. */
+export function retryOf(error: unknown): { retry?: false; delay_ms?: number } {
+  try {
+    if (PERMANENT in Object(error)) return { retry: false };
+    return RETRY in Object(error) ? { delay_ms: (error as RetryError).delayMs } : {};
+  } catch {
+    return {};
+  }
 }
 
 /** @internal Makes a lookup of something that does not exist return undefined. */

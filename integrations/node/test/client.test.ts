@@ -45,6 +45,24 @@ describe('a client', { concurrency: 4 }, () => {
     assert.deepEqual((await binary.status())?.payload, Buffer.of(0xff, 0));
   });
 
+  test('rejects what JSON would empty, at any depth', async (t) => {
+    const queue = await newQueue(t);
+    const opaque = [
+      new Map([[1, 2]]),
+      new Set([1]),
+      new Error('no'),
+      Promise.resolve(1),
+      /a/,
+      new URLSearchParams('a'),
+    ];
+    for (const value of [...opaque, new ArrayBuffer(1), Number.NaN, Infinity, new Date('never')]) {
+      await assert.rejects(async () => queue.enqueue('a', { to: [0, value] }), /payload\.to\[1\]: .*JSON can/s);
+    }
+    await assert.rejects(async () => queue.enqueue('a', Promise.resolve(1)), /payload: Promise/);
+    const kept = await queue.enqueue('a', { at: new Date(0), empty: new (class {})(), omitted: undefined });
+    assert.deepEqual((await kept.status())?.payload, { at: '1970-01-01T00:00:00.000Z', empty: {} });
+  });
+
   test('keeps ids, keys and names as text in URLs', async (t) => {
     const queue = await newQueue(t);
     for (const id of ['a/b', '../cancel', '..', '.', 'a?key=b#c', '100% +é', 'a;b', 'a\\b', '🦉']) {

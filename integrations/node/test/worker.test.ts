@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { JobCancelledError, JobFailedError, ResultDroppedError, RetryError, TimeoutError } from 'gq-jobs';
@@ -172,7 +174,10 @@ describe('a worker', { concurrency: 4 }, () => {
       },
       { timeoutMs: 100 },
     );
-    await assert.rejects((await queue.enqueue('hang', 1, { maxAttempts: 2 })).result(), /TimeoutError: .* 100 ms/);
+    for (const payload of range(2)) {
+      const job = await queue.enqueue('hang', payload, { maxAttempts: 1 });
+      await assert.rejects(job.result(), /TimeoutError: .* 100 ms/);
+    }
     assert.deepEqual(
       signals.map(({ reason }) => reason instanceof TimeoutError),
       [true, true],
@@ -334,7 +339,68 @@ describe('a worker', { concurrency: 4 }, () => {
     await patient.printed('started');
     patient.child.kill('SIGTERM');
     await patient.printed('is finishing');
+    await sleep(1_000); // an earlier signal counts as a copy of the first
     assert.equal(await patient.kill('SIGTERM'), 143);
+  });
+
+  test('counts a signal once if a wrapper forwards it', async (t) => {
+    const queue = await newQueue(t);
+    const job = await queue.enqueue('interruptTwice');
+    const worker = spawnWorker(URL, queue.name);
+    t.after(() => worker.kill());
+    assert.equal(await worker.exited, 0);
+    assert.equal((await job.status())?.state, 'completed');
+  });
+
+  test('runs each attempt in a copy of the context in which it was started', async (t) => {
+    const queue = await newQueue(t);
+    const tenant = new AsyncLocalStorage<string>();
+    const jobs = await queue.enqueueMany(range(5).map(() => ({ type: 'a' })));
+    const a = () => {
+      const inherited = tenant.getStore();
+      tenant.enterWith('acme');
+      return inherited;
+    };
+    tenant.run('nobody', () => queue.work({ a }));
+    assert.deepEqual(await Promise.all(jobs.map((job) => job.result())), Array(5).fill('nobody'));
+  });
+
+  test('does not start a retry beside the attempt that ignores its signal', async (t) => {
+    const queue = await newQueue(t);
+    const finish = gate();
+    const attempts: number[] = [];
+    const job = await queue.enqueue('a', 1, { timeoutMs: 500 });
+    queue.work({ a: ({ attempt }) => attempts.push(attempt) && finish }, { concurrency: 5 });
+    await eventually(async () => (await job.status())?.history[0]?.text);
+    await sleep(2_000); // long enough for several retries
+    assert.deepEqual(attempts, [1]);
+    finish.open();
+    await job.result();
+  });
+
+  test('understands the errors of another copy of the package, and names the methods that it skips', async (t) => {
+    cpSync('node_modules/gq-jobs', 'node_modules/second-copy', { recursive: true });
+    const copy: typeof import('gq-jobs') = createRequire(import.meta.url)('second-copy');
+    class Handlers {
+      permanent = () => Promise.reject(new copy.PermanentError('no'));
+      later = () => Promise.reject(new copy.RetryError('later', { delayMs: 86_400_000 }));
+      report() {}
+    }
+    const queue = await newQueue<Record<keyof Handlers, { payload: undefined }>>(t);
+    queue.work(new Handlers());
+    assert.match(queue.log.join(), /handle no jobs: report\./);
+    const [permanent, later] = [await queue.enqueue('permanent', undefined), await queue.enqueue('later', undefined)];
+    await assert.rejects(permanent.result(), JobFailedError);
+    assert.equal((await permanent.status())?.attempts, 1);
+    await eventually(async () => Number((await later.status())?.dueAt) > Date.now() + 3_600_000);
+  });
+
+  slow('names the blocked event loop when a lease expires', async (t) => {
+    const queue = await newQueue(t, { lease_ms: 1_000 });
+    await queue.enqueue('block', 3_000, { maxAttempts: 1 });
+    const worker = spawnWorker(URL, queue.name);
+    t.after(() => worker.kill());
+    await worker.printed(`alter-queue ${queue.name} --lease`);
   });
 
   test('waits for a deleted queue instead of creating it again', async (t) => {

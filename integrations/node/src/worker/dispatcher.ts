@@ -179,6 +179,7 @@ export class Dispatcher {
     for (const lease of leases) {
       this.#tickAtLeastEvery(lease.item.lease_ms / 10);
       if (this.#drainEndsAt !== undefined) this.#settle(lease, { release: {} });
+      else if (this.#runner.stillRuns(lease)) this.#settle(lease, { release: { delay_ms: HOLD_MS } });
       else if (lease.item.isolation === 'none') this.#backlog.add(lease);
       else if (this.#suspect) this.#settle(lease, { release: { delay_ms: HOLD_MS } });
       else this.#suspect = { lease, started: false };

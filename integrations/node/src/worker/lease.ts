@@ -24,6 +24,11 @@ export class Lease {
     return this.item.job_id ?? `${this.item.record.partition}-${this.item.record.offset}`;
   }
 
+  /** The same for all attempts of a job. */
+  get identity(): string {
+    return JSON.stringify([this.jobId, this.item.record.key?.data]);
+  }
+
   get size(): number {
     const { key, value, headers } = this.item.record;
     let size = (key?.data.length ?? 0) + (value?.data.length ?? 0);

@@ -1,5 +1,6 @@
+import { AsyncResource } from 'node:async_hooks';
 import { DROPPED_RESULT, encodeResult } from '../codec.js';
-import { JobCancelledError, messageOf, PermanentError, RetryError, TimeoutError } from '../errors.js';
+import { JobCancelledError, messageOf, retryOf, TimeoutError } from '../errors.js';
 import type { Logger } from '../logger.js';
 import { Attempt, RunningJob } from './attempt.js';
 import { causeOf } from './cause.js';
@@ -29,6 +30,10 @@ export class Runner {
   readonly #timeoutMs: number;
   readonly #logger: Logger;
   readonly #listener: RunnerListener;
+  /** The async context in which the worker was started. Each attempt runs in its own copy. */
+  readonly #context = new AsyncResource('gq.worker');
+  /** The attempts that have ended although their handlers have not, by the identity of their jobs. */
+  readonly #aborted = new Map<string, Attempt>();
   #abandoned = 0;
 
   constructor(handlers: Map<string, Handler>, timeoutMs: number, logger: Logger, listener: RunnerListener) {
@@ -51,8 +56,15 @@ export class Runner {
     const endedAt = performance.now();
     this.#enforce(attempt, endedAt); // no timer can run while a handler blocks the event loop
     if (attempt.abortedAt === undefined) this.#listener.ended(lease, outcome());
+    else if (this.#aborted.get(lease.identity) === attempt) this.#aborted.delete(lease.identity);
     if (this.running.delete(attempt)) this.#listener.freed(endedAt - now);
     else this.#abandoned--;
+  }
+
+  /** Whether an earlier attempt still runs. If its lease has expired, the worker may not have noticed yet. */
+  stillRuns(lease: Lease): boolean {
+    if (this.#aborted.size > 0 && this.#aborted.has(lease.identity)) return true;
+    return lease.item.isolation !== 'none' && [...this.running].some((each) => each.lease.identity === lease.identity);
   }
 
   /** Ends the attempts that are overdue or lost, and takes the slots of handlers that ignore their signal. */
@@ -81,7 +93,7 @@ export class Runner {
   async #call(job: Job): Promise<unknown> {
     const handler = this.#handlers.get(job.type);
     if (!handler) throw new Error(`This worker has no handler for the type '${job.type}'. Is this a job queue?`);
-    return handler(job);
+    return this.#context.runInAsyncScope(() => new AsyncResource('gq.job')).runInAsyncScope(handler, undefined, job);
   }
 
   #enforce(attempt: Attempt, now: number): void {
@@ -99,6 +111,7 @@ export class Runner {
   }
 
   #abort(attempt: Attempt, reason: Error, settlement: Settlement | undefined): void {
+    this.#aborted.set(attempt.lease.identity, attempt);
     attempt.abort(reason);
     this.#listener.ended(attempt.lease, settlement);
   }
@@ -109,7 +122,7 @@ export class Runner {
     this.#logger.warn(
       this.#abandoned === ABANDONED_MAX
         ? `${ABANDONED_MAX} handlers have ignored their signal. Further ones keep their slots; restart this worker.`
-        : `The handler of job ${attempt.lease.jobId} ignores its signal. The worker continues without it.`,
+        : `The handler of job ${attempt.lease.jobId} ignores its signal. The worker continues, but does not retry that job meanwhile.`,
     );
     this.running.delete(attempt);
     this.#listener.freed(now - attempt.startedAt);
@@ -127,7 +140,6 @@ export class Runner {
   #failure(lease: Lease, error: unknown): Settlement {
     const cause = causeOf(error);
     this.#logger.warn(`Attempt ${lease.item.attempt} of job ${lease.jobId} failed: ${cause}`);
-    if (error instanceof PermanentError) return { fail: { cause, retry: false } };
-    return { fail: { cause, delay_ms: error instanceof RetryError ? error.delayMs : undefined } };
+    return { fail: { cause, ...retryOf(error) } };
   }
 }

@@ -44,6 +44,7 @@ export class Settler {
   /** Never rejects: if the outcome cannot be stored, the lease expires and the job runs again. */
   async settle(lease: Lease, settlement: Settlement): Promise<void> {
     this.unsettled++;
+    const overdue = lease.used(performance.now()) >= 1;
     const deadline = performance.now() + Math.min(PATIENCE_MS_MAX, Math.max(PATIENCE_MS_MIN, lease.item.lease_ms));
     for (let first = true; ; first = false) {
       try {
@@ -54,8 +55,11 @@ export class Settler {
         if (!isTransient(error) || performance.now() > deadline) {
           // A repetition finds the lease gone if the first request took effect.
           const expected = 'release' in settlement || (!first && hasCode(error, 'LEASE_LOST'));
+          const advice = overdue && hasCode(error, 'LEASE_LOST') ? ` ${blockedAdvice(this.#endpoint.name)}` : '';
           if (!expected)
-            this.#endpoint.logger.warn(`The outcome of job ${lease.jobId} was not confirmed. ${messageOf(error)}`);
+            this.#endpoint.logger.warn(
+              `The outcome of job ${lease.jobId} was not confirmed. ${messageOf(error)}${advice}`,
+            );
           break;
         }
         await sleep(Math.max(RETRY_MS, Math.min(error.retryAfterMs, PATIENCE_MS_MIN)));
@@ -93,4 +97,11 @@ export class Settler {
 /** An expired token is transient too, because the token function may return a new one. */
 function isTransient(error: unknown): error is GqError {
   return (error instanceof GqError && error.retriable) || hasCode(error, 'TOKEN_FAILED', 'UNAUTHENTICATED');
+}
+
+function blockedAdvice(queue: string): string {
+  return (
+    'The lease was not renewed in time. If a handler blocks the event loop, move its work to a worker thread, ' +
+    `or lengthen the lease with: gq-admin alter-queue ${queue} --lease DURATION`
+  );
 }

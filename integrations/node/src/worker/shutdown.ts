@@ -5,9 +5,11 @@ import { constants } from 'node:os';
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const;
 /** The time for the application's own cleanup after its workers have stopped. */
 const EXIT_MS = 5_000;
+/** A signal that follows the first within this time is a copy: wrappers forward what their process group received. */
+const COPY_MS = 1_000;
 
 const stops = new Set<() => Promise<void>>();
-let signalled = false;
+let signalledAt: number | undefined;
 
 /** Calls `stop` on a signal. Returns a function that undoes this. */
 export function stopOnSignal(stop: () => Promise<void>): () => void {
@@ -18,13 +20,16 @@ export function stopOnSignal(stop: () => Promise<void>): () => void {
     stops.delete(stop);
     if (stops.size > 0) return;
     for (const signal of SIGNALS) process.off(signal, onSignal);
-    signalled = false;
+    signalledAt = undefined;
   };
 }
 
 function onSignal(signal: NodeJS.Signals): void {
-  if (signalled) process.exit(128 + constants.signals[signal]);
-  signalled = true;
+  if (signalledAt !== undefined) {
+    if (performance.now() - signalledAt >= COPY_MS) process.exit(128 + constants.signals[signal]);
+    return;
+  }
+  signalledAt = performance.now();
   // A listener replaces the default exit. Without one of the application's, an open socket would keep the process alive.
   const exits = process.listenerCount(signal) === 1;
   void Promise.all([...stops].map((stop) => stop())).then(() => {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { checkInteger, checkOptions, invalid, YEAR_MS } from '../checks.js';
 import type { Endpoint } from '../endpoint.js';
+import type { Logger } from '../logger.js';
 import { Dispatcher } from './dispatcher.js';
 import type { Handlers } from './job.js';
 import type { Handler } from './runner.js';
@@ -46,7 +47,13 @@ export class Worker {
     const name = options.name ?? `${hostname()}-${process.pid}-${randomUUID().slice(0, 8)}`;
     this.name = name;
     this.#drainTimeoutMs = drainTimeoutMs;
-    this.#dispatcher = new Dispatcher(endpoint, byType(handlers), { name, concurrency, prefetch, timeoutMs, tags });
+    this.#dispatcher = new Dispatcher(endpoint, byType(handlers, endpoint.logger), {
+      name,
+      concurrency,
+      prefetch,
+      timeoutMs,
+      tags,
+    });
     const ignoreSignals = handleSignals
       ? stopOnSignal(() => {
           endpoint.logger.info(`Worker ${name} is finishing its running jobs. A second signal exits immediately.`);
@@ -71,8 +78,13 @@ export class Worker {
   }
 }
 
-function byType(handlers: Handlers): Map<string, Handler> {
+function byType(handlers: Handlers, logger: Logger): Map<string, Handler> {
   const entries = Object.entries(handlers);
+  const methods = inheritedMethods(handlers);
+  // A class's helper methods must not become job types that any producer can call.
+  if (methods.length > 0) {
+    logger.warn(`These methods of a class handle no jobs: ${methods.join(', ')}. Declare handlers as properties.`);
+  }
   if (entries.length === 0) throw invalid('handlers', handlers, 'an object with a function for each job type');
   return new Map(
     entries.map(([type, handler]) => {
@@ -80,4 +92,13 @@ function byType(handlers: Handlers): Map<string, Handler> {
       return [type, handler.bind(handlers)];
     }),
   );
+}
+
+function inheritedMethods(value: object): string[] {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (!prototype || !Object.getPrototypeOf(prototype)) return [];
+  const own = Object.entries(Object.getOwnPropertyDescriptors(prototype))
+    .filter(([name, member]) => name !== 'constructor' && typeof member.value === 'function')
+    .map(([name]) => name);
+  return [...own, ...inheritedMethods(prototype)];
 }

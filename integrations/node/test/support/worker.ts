@@ -20,6 +20,14 @@ const worker = new Queue(process.argv[2]).work(
       while (!existsSync(payload)) await sleep(20);
       return 'finished';
     },
+    async interruptTwice() {
+      process.kill(process.pid, 'SIGINT');
+      process.kill(process.pid, 'SIGTERM');
+      await sleep(200);
+    },
+    block({ payload }) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, payload);
+    },
     crash() {
       process.kill(process.pid, 'SIGKILL');
     },
