@@ -53,12 +53,11 @@ function toJson(name: string, value: unknown): string | undefined {
 }
 
 /** Finds what JSON.stringify turns into null or an empty object. The value has no cycle, because that has accepted it. */
-function findLost(value: unknown): { path: string; value: unknown } | undefined {
+function findLost(value: unknown, converts = true): { path: string; value: unknown } | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : { path: '', value };
-  if (typeof value !== 'object' || value === null) return undefined;
-  if (typeof (value as { toJSON?: unknown }).toJSON === 'function') {
-    return types.isDate(value) && Number.isNaN(value.getTime()) ? { path: '', value } : undefined;
-  }
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return undefined;
+  if (types.isDate(value)) return Number.isNaN(value.getTime()) ? { path: '', value } : undefined;
+  if (converts && 'toJSON' in value && typeof value.toJSON === 'function') return findLost(value.toJSON(), false);
   const array = Array.isArray(value);
   if (!array && Object.getPrototypeOf(value) !== Object.prototype && isOpaque(value)) return { path: '', value };
   for (const key of array ? value.keys() : Object.keys(value)) {

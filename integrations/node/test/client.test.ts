@@ -55,7 +55,14 @@ describe('a client', { concurrency: 4 }, () => {
       /a/,
       new URLSearchParams('a'),
     ];
-    for (const value of [...opaque, new ArrayBuffer(1), Number.NaN, Infinity, new Date('never')]) {
+    for (const value of [
+      ...opaque,
+      new ArrayBuffer(1),
+      { toJSON: () => new Set([1]) },
+      Number.NaN,
+      Infinity,
+      new Date('never'),
+    ]) {
       await assert.rejects(async () => queue.enqueue('a', { to: [0, value] }), /payload\.to\[1\]: .*JSON can/s);
     }
     await assert.rejects(async () => queue.enqueue('a', Promise.resolve(1)), /payload: Promise/);

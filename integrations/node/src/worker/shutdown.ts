@@ -20,8 +20,18 @@ export function stopOnSignal(stop: () => Promise<void>): () => void {
     stops.delete(stop);
     if (stops.size > 0) return;
     for (const signal of SIGNALS) process.off(signal, onSignal);
+    if (signalledAt !== undefined) ignoreSignalsFor(signalledAt + COPY_MS - performance.now());
     signalledAt = undefined;
   };
+}
+
+function ignoreSignalsFor(ms: number): void {
+  if (ms <= 0) return;
+  const ignore = () => {};
+  for (const signal of SIGNALS) {
+    process.on(signal, ignore);
+    setTimeout(() => process.off(signal, ignore), ms).unref();
+  }
 }
 
 function onSignal(signal: NodeJS.Signals): void {
