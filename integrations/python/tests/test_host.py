@@ -27,17 +27,24 @@ def run_program(source: str, broker: Broker, queue: str) -> list[str]:
 def test_gevent_application_sees_no_event_loop_and_keeps_running(app: gq.App, broker: Broker) -> None:
     program = """
         from gevent import monkey; monkey.patch_all()
-        import asyncio, os, gevent, gq
+        import asyncio, logging, os, subprocess, gevent, gq
+        loops = set()
+        def watch():
+            while True:
+                loops.add(asyncio._get_running_loop())
+                gevent.sleep(0.001)
+        gevent.spawn(watch)
+        logging.getLogger("gq").setLevel("INFO")
+        logging.getLogger("gq").addFilter(lambda record: gevent.sleep(0.01))
         app = gq.App(os.environ["SAMPLE_QUEUE"])
-        double = app.handler("t")(lambda number: 2 * number)
+        double = app.handler("t")(lambda number: 2 * int(subprocess.check_output(["echo", str(number)])))
         waits = [gevent.spawn(lambda n=n: double.enqueue(n).result(50)) for n in range(20)]
         while len(list(app.list_jobs())) < 20:
             gevent.sleep(0.05)
-        print(asyncio._get_running_loop())
         worker = gq.Worker(app)
         gevent.spawn(lambda: (gevent.joinall(waits), worker.stop()))
         worker.run()
-        print(sum(wait.get() for wait in waits))
+        print(*loops, sum(wait.get() for wait in waits))
     """
     assert run_program(program, broker, app.queue) == ["None", "380"]
 

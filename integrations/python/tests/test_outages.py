@@ -163,9 +163,42 @@ def test_concurrent_calls_share_a_limited_number_of_connections(app: gq.App, bro
         assert asyncio.run(scenario(gq.AsyncClient(app.queue, url=url, request_timeout=60, retry_timeout=60))) == 128
 
 
+def test_ended_job_is_returned_while_other_waits_hold_all_connections(app: gq.App, broker: Broker) -> None:
+    held: list[int] = []
+    go = threading.Event()
+
+    def hold_polls(path: str, _: bytes) -> None:
+        if "wait_ms" in path:
+            held.append(1)
+            go.wait(PATIENCE)
+
+    async def scenario(client: gq.AsyncClient) -> str:
+        others = asyncio.gather(*(client.job(ended.id).wait() for _ in range(64)))
+        await asyncio.to_thread(eventually, lambda: len(held) == 64)
+        try:
+            return (await client.job(ended.id).wait(PATIENCE / 2)).state
+        finally:
+            go.set()
+            await others
+
+    ended = app.enqueue("t")
+    ended.cancel()
+    with proxy(broker, hold_polls) as url:
+        client = gq.AsyncClient(app.queue, url=url, request_timeout=PATIENCE, retry_timeout=PATIENCE)
+        assert asyncio.run(scenario(client)) == "cancelled"
+
+
+@pytest.mark.timing
+def test_burst_may_outlast_retry_timeout_while_the_broker_serves_it(app: gq.App, broker: Broker) -> None:
+    async def burst(client: gq.AsyncClient) -> int:
+        return len(await asyncio.gather(*(client.enqueue("t") for _ in range(5_000))))
+
+    assert asyncio.run(burst(gq.AsyncClient(app.queue, url=broker.url, retry_timeout=1))) == 5_000
+
+
 def test_settlement_is_repeated_until_it_is_confirmed(broker: Broker, queue: str) -> None:
     broker.create_queue(queue)
-    faults = iter(["reject", "reject", "lose-response"])
+    faults = iter(["reject", "403", "404", "413", "lose-response"])
     runs: list[int] = []
     with proxy(broker, lambda path, _: next(faults, None) if path.endswith("/settlements") else None) as url:
         app = gq.App(queue, url=url)

@@ -25,39 +25,60 @@ class Calls:
         self._queue = queue
         self._loop: asyncio.AbstractEventLoop | None = None
         self._slots: dict[bool, asyncio.Semaphore] = {}
+        self._served_at = -math.inf
 
     async def send(self, request: Request, *, creating: bool = False) -> Json:
-        deadline = self._deadline(0)
-        slots = await self._acquire(deadline, polls=False)
-        try:
+        """The wait for a slot counts towards retry_timeout only while the brokers serve no call."""
+        called_at = time.monotonic()
+        async with self._slots_for(polls=False):
+            deadline = min(request.deadline, max(called_at, self._served_at) + self._patience())
+            if time.monotonic() > deadline + LAST_RESPONSE / 2:
+                raise _not_sent()
             send = self._queue.send_creating if creating else self._queue.transport.send
-            return await send(replace(request, deadline=deadline))
-        finally:
-            slots.release()
+            response = await send(replace(request, deadline=deadline))
+            self._served_at = time.monotonic()
+            return response
 
-    async def poll(self, request: Request, until: float) -> Json:
-        """Lets the broker hold the request for a while, but not beyond the monotonic time `until`."""
-        slots = await self._acquire(until + LAST_RESPONSE / 2, polls=True)
+    async def poll(self, request: Request, until: float, *, first: bool) -> Json:
+        """Lets the broker hold the request for a while, but not beyond the monotonic time `until`.
+
+        The first and the last request of a wait do not queue behind other long polls.
+        """
+        slots = self._slots_for(polls=True)
+        try:
+            if first and slots.locked():
+                return await self._check(request, until)
+            await asyncio.wait_for(slots.acquire(), _left(until) if slots.locked() else None)
+        except asyncio.TimeoutError:
+            return await self._check(request, until)
         try:
             wait = max(0, min(_CONTENDED_WAIT if slots.locked() else _WAIT, until - time.monotonic()))
             query = {**request.query, "wait_ms": millis("wait", wait)}
-            deadline = min(self._deadline(wait), until)
+            deadline = min(time.monotonic() + wait + self._patience(), until)
             return await self._queue.transport.send(replace(request, query=query, wait=wait, deadline=deadline))
         finally:
             slots.release()
 
-    def _deadline(self, wait: float) -> float:
-        """A retry_timeout of zero tries each broker once."""
-        return time.monotonic() + wait + (self._queue.transport.settings.retry_timeout or math.inf)
+    async def _check(self, request: Request, until: float) -> Json:
+        try:
+            return await asyncio.wait_for(self.send(replace(request, deadline=until)), _left(until + LAST_RESPONSE))
+        except asyncio.TimeoutError:
+            raise _not_sent() from None
 
-    async def _acquire(self, deadline: float, *, polls: bool) -> asyncio.Semaphore:
+    def _patience(self) -> float:
+        """A retry_timeout of zero tries each broker once."""
+        return self._queue.transport.settings.retry_timeout or math.inf
+
+    def _slots_for(self, *, polls: bool) -> asyncio.Semaphore:
         if self._loop is not asyncio.get_running_loop():  # A forked child inherits no requests.
             self._loop = asyncio.get_running_loop()
             self._slots = {kind: asyncio.Semaphore(_SLOTS) for kind in (False, True)}
-        slots = self._slots[polls]
-        timeout = deadline - time.monotonic() if slots.locked() and deadline < math.inf else None
-        try:
-            await asyncio.wait_for(slots.acquire(), timeout)
-        except asyncio.TimeoutError:
-            raise UnavailableError(f"The request was not sent, because {_SLOTS} others were in flight.") from None
-        return slots
+        return self._slots[polls]
+
+
+def _left(deadline: float) -> float | None:
+    return deadline - time.monotonic() if deadline < math.inf else None
+
+
+def _not_sent() -> UnavailableError:
+    return UnavailableError(f"No broker served the request in time. It waited behind {_SLOTS} others.")

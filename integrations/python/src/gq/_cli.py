@@ -74,7 +74,7 @@ def main(arguments: Sequence[str] | None = None, prog: str = "gq-py") -> int:
     except GqError as error:
         print(f"{command.prog}: error: {error}", file=sys.stderr)
     finally:
-        limit_exit(code)
+        limit_exit(code, hurry=worker._has_interrupted)
     return code
 
 

@@ -220,9 +220,10 @@ class AsyncJobHandle(Generic[R]):
         """Returns the job's status once it has ended in any state, or raises ResultTimeoutError."""
         limit = math.inf if timeout is None else seconds("timeout", timeout)
         deadline = time.monotonic() + limit
+        status = None
         while True:
             try:
-                status = await self._poll(deadline) if limit else await self.status()
+                status = await self._poll(deadline, first=status is None) if limit else await self.status()
             except ProxyError:
                 raise
             except UnavailableError as error:
@@ -275,8 +276,9 @@ class AsyncJobHandle(Generic[R]):
     def _status_request(self) -> Request:
         return Request("GET", self._path(), query={"key": self.key or None})
 
-    async def _poll(self, until: float) -> JobStatus:
-        return job_status(await self._client._on_io_thread(self._client._calls.poll(self._status_request(), until)))
+    async def _poll(self, until: float, *, first: bool) -> JobStatus:
+        poll = self._client._calls.poll(self._status_request(), until, first=first)
+        return job_status(await self._client._on_io_thread(poll))
 
     async def _change(self, action: str, *, repeatable: bool) -> None:
         query = {"key": self.key or None}

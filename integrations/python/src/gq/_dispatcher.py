@@ -62,6 +62,7 @@ class Dispatcher:
         self._interrupted: dict[object, Lease] = {}
         """The attempts that have ended although their handlers have not, by the identity of their jobs."""
         self._accepting = True
+        self.has_interrupted = False
         self.running: set[Lease] = set()
         self.outbox = Outbox(queue, self._reported)
         self.changed = asyncio.Event()
@@ -228,6 +229,7 @@ class Dispatcher:
         self._interrupt(lease)
 
     def _interrupt(self, lease: Lease) -> None:
+        self.has_interrupted = True
         self._interrupted[lease.identity] = lease
         self._runner.interrupt(lease)
         if lease.timer:

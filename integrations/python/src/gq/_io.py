@@ -15,7 +15,7 @@ from typing import Any, TypeVar
 
 import aiohttp
 
-from ._threads import Loop, latch, start_daemon
+from ._threads import Loop, start_daemon
 
 T = TypeVar("T")
 
@@ -54,16 +54,17 @@ class IoThread:
         except RuntimeError:
             with self._lock:
                 return self.loop.run_until_complete(coroutine)
-        wait, release = latch()
+        done = threading.Lock()
+        done.acquire()
         tasks: list[asyncio.Task[T]] = []
 
         def start() -> None:
             tasks.append(self.loop.create_task(coroutine))
-            tasks[0].add_done_callback(lambda _: release())
+            tasks[0].add_done_callback(lambda _: done.release())
 
         self.loop.call_soon_threadsafe(start)
         try:
-            wait()
+            done.acquire()
         except BaseException:
             # An interrupted caller must not leave its request retrying.
             self.loop.call_soon_threadsafe(_abandon, tasks)

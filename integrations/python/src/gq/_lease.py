@@ -50,6 +50,9 @@ class Lease:
     def may_start(self, now: float) -> bool:
         return now - self._confirmed_at <= _TRUST and self._used(now) < 0.9
 
+    def expired(self, now: float) -> bool:
+        return self._used(now) >= 1
+
     def renewal_due(self, now: float) -> bool:
         return self._used(now) >= 1 / 3 or self.job._progress != self._progress_sent
 

@@ -7,6 +7,8 @@ import logging
 import sys
 from typing import Any
 
+from ._threads import letting_greenlets_run
+
 
 class _Log:
     logger = logging.getLogger("gq")
@@ -25,7 +27,9 @@ class _Log:
 
     def _log(self, level: int, message: str, arguments: tuple[object, ...], exc_info: Any = None) -> None:
         try:
-            self.logger.log(level, message, *arguments, exc_info=exc_info, stacklevel=3)
+            if self.logger.isEnabledFor(level):
+                with letting_greenlets_run():
+                    self.logger.log(level, message, *arguments, exc_info=exc_info, stacklevel=3)
         except Exception as error:
             with contextlib.suppress(Exception):
                 print(f"gq: {message % arguments} (logging raised {type(error).__name__})", file=sys.stderr)

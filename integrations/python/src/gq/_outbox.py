@@ -115,8 +115,8 @@ class Outbox:
             if isinstance(error, ProxyError) and error.status in _ABOUT_THE_BODY:
                 if middle := len(batch) // 2:
                     return await self._exchange(batch[:middle]) + await self._exchange(batch[middle:])
-                if not batch[0].renews:
-                    LOG.warning("job will run again id=%r cause=%s", batch[0].lease.job.id, error)
+                if batch[0].lease.expired(asyncio.get_running_loop().time()):
+                    LOG.warning("job may run again id=%r cause=%s", batch[0].lease.job.id, error)
                     return [{"detail": str(error), "retriable": False, "outcome_unknown": False}]
             LOG.debug("settlements will be sent again cause=%s", error)
             return [{"retriable": True}] * len(batch)

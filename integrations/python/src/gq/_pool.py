@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable
 
 from ._log import LOG
-from ._threads import native, start_daemon
+from ._threads import start_daemon
 
 _RETRY_PAUSE = 1.0
 
@@ -17,8 +17,8 @@ class Pool:
 
     def __init__(self, name: str) -> None:
         self._name = name
-        self._work: queue.SimpleQueue[Callable[[], None] | None] = native(queue, "SimpleQueue")()
-        self._starts: queue.SimpleQueue[int | None] = native(queue, "SimpleQueue")()
+        self._work: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
+        self._starts: queue.SimpleQueue[int | None] = queue.SimpleQueue()
         self._size = 0
         self._closed = False
         start_daemon("gq-starter", self._start_threads)

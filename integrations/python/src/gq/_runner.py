@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import _thread
 import asyncio
 import contextvars
 import inspect
 import sys
+import threading
 import time
 import traceback
 from collections import deque
@@ -20,7 +20,6 @@ from ._codec import Json
 from ._job import Job
 from ._lease import Lease
 from ._pool import Pool
-from ._threads import native
 
 T = TypeVar("T")
 
@@ -69,7 +68,6 @@ class Runner:
         self._for_loop = _Mailbox(handler_loop, self._start_task)
         self._pool = Pool("gq-handler")
         self._blocking: set[Lease] = set()
-        self._thread_id: Callable[[], int] = native(_thread, "get_ident")
         self._thread_ids: dict[Lease, int] = {}
         self._tasks: dict[Lease, asyncio.Task[Outcome]] = {}
 
@@ -107,7 +105,7 @@ class Runner:
         if not _may_call(lease):
             self._returns.put((lease, _RELEASED))
             return
-        self._thread_ids[lease] = self._thread_id()
+        self._thread_ids[lease] = threading.get_ident()
         try:
             result = handler._invoke(lease.job)
             if inspect.iscoroutine(result):  # A plain decorator can hide that a handler is async.

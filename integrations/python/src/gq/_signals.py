@@ -17,8 +17,9 @@ from ._threads import start_daemon
 SIGNALS = (signal.SIGTERM, signal.SIGINT)
 _COPY = 1.0
 """A signal that follows the first within this time is a copy: wrappers forward what their process group received."""
-_EXIT = 2.0
-"""How long the exit waits for the application's threads."""
+_HURRIED_EXIT = 2.0
+_PATIENT_EXIT = 30.0
+_CLEANUP = 5.0
 
 
 @contextlib.contextmanager
@@ -43,21 +44,22 @@ def stopping_on_signals(stop: Callable[[], None]) -> Iterator[None]:
     try:
         yield
     finally:
+        if first is not None:  # A copy may still arrive.
+            time.sleep(max(0, first + _COPY / 2 - time.monotonic()))
         for number, handler in previous.items():
             signal.signal(number, handler)
 
 
-def limit_exit(code: int) -> None:
-    """Keeps the threads and child processes of released jobs from working on while Python waits for them to exit."""
+def limit_exit(code: int, *, hurry: bool) -> None:
+    """Limits how long Python waits for threads. `hurry` means that some may work on jobs that the worker has lost."""
+    limit = _HURRIED_EXIT if hurry else _PATIENT_EXIT
     joined = threading.Event()
-    # It runs first, and only after the last thread has ended. The application's own functions may take their time.
-    atexit.register(joined.set)
+    atexit.register(joined.set)  # It runs after the last thread has ended, and before the application's functions.
 
-    def watch() -> None:
-        if joined.wait(_EXIT):
+    def exit_without_threads() -> None:
+        if joined.wait(limit):
             return
-        names = [each.name for each in threading.enumerate() if not each.daemon and each is not threading.main_thread()]
-        LOG.warning("exiting although threads are still running threads=%s", names)
+        LOG.warning("exiting although threads are still running")
         try:
             if multiprocessing := sys.modules.get("multiprocessing"):
                 for child in multiprocessing.active_children():
@@ -67,4 +69,9 @@ def limit_exit(code: int) -> None:
         finally:
             os._exit(code)
 
-    start_daemon("gq-exit", watch)
+    def exit_without_cleanup() -> None:
+        time.sleep(limit + _CLEANUP)
+        os._exit(code)
+
+    start_daemon("gq-exit", exit_without_threads)
+    start_daemon("gq-exit", exit_without_cleanup)

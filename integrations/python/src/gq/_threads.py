@@ -2,89 +2,88 @@
 
 from __future__ import annotations
 
-import _thread
 import asyncio
 import contextlib
-import importlib
-import select
+import os
 import selectors
 import socket
 import sys
 import threading
-from collections.abc import Callable
-from types import ModuleType
+import time
+from collections.abc import Callable, Iterator
 from typing import Any, TypeVar
 
 T = TypeVar("T")
 
 
-def _gevent_monkey() -> Any:
+def threads_are_greenlets() -> bool:
     monkey = sys.modules.get("gevent.monkey")
-    return monkey if monkey and monkey.is_module_patched("threading") else None
-
-
-def native(module: ModuleType, name: str) -> Any:
-    """Returns a member of the standard library as it was before gevent replaced it with one for greenlets."""
-    monkey = _gevent_monkey()
-    return monkey.get_original(module.__name__, name) if monkey else getattr(module, name)
+    return bool(monkey and monkey.is_module_patched("threading"))
 
 
 def start_daemon(name: str, target: Callable[[], object]) -> None:
-    """Starts a thread of the operating system. Raises RuntimeError if there is none, as in atexit on Python 3.12."""
-    if _gevent_monkey():
-        # A greenlet's event loop would count as running in all others, which makes Django reject their queries.
-        native(_thread, "start_new_thread")(_run_beside_gevent, (target,))
+    """Raises RuntimeError if no thread is available, as in atexit on Python 3.12."""
+    if threads_are_greenlets():
+        sys.modules["gevent"].spawn(target)  # Thread.start would switch to other greenlets.
     else:
         threading.Thread(target=target, name=name, daemon=True).start()
 
 
-def _run_beside_gevent(target: Callable[[], object]) -> None:
+@contextlib.contextmanager
+def letting_greenlets_run() -> Iterator[None]:
+    """Surrounds what can block on one of our event loops.
+
+    Greenlets share asyncio's record of the running loop, and Django rejects their queries if it finds one there.
+    """
+    loop = asyncio._get_running_loop()
+    if not isinstance(loop, Loop) or not threads_are_greenlets():
+        yield
+        return
+    asyncio._set_running_loop(loop.displaced)
     try:
-        target()
+        yield
     finally:
-        sys.modules["gevent"].get_hub().destroy(destroy_loop=True)  # It would outlive its thread.
+        loop.displaced = asyncio._get_running_loop()
+        asyncio._set_running_loop(loop)
 
 
-def latch() -> tuple[Callable[[], object], Callable[[], object]]:
-    """Returns a function that blocks the caller, and one with which another thread releases it."""
-    if not _gevent_monkey():
-        lock = threading.Lock()
-        lock.acquire()
-        return lock.acquire, lock.release
-    # gevent's locks can lose a wake-up from another thread.
-    event = importlib.import_module("gevent.event").Event()
-    loop = sys.modules["gevent"].get_hub().loop
-
-    def wait() -> None:
-        while not event.wait(3600):  # Without a timer, gevent would report a deadlock.
-            pass
-
-    return wait, lambda: loop.run_callback_threadsafe(event.set)
+# A forked child would share an epoll instance with its parent, and could unregister the parent's sockets.
+_Selector: Any = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
 
-def _selector() -> selectors.BaseSelector:
-    """A forked child would share an epoll instance with its parent, and could unregister the parent's sockets."""
-    if not hasattr(selectors, "PollSelector"):
-        return selectors.SelectSelector()
-
-    class NativeSelector(selectors.PollSelector):
-        # gevent's poll works only on the thread that created it.
-        _selector_cls = staticmethod(native(select, "poll"))
-
-    return NativeSelector()
+class _GreenletSelector(_Selector):  # type: ignore[misc]
+    def select(self, timeout: float | None = None) -> Any:
+        pid = os.getpid()
+        with letting_greenlets_run():
+            ready = super().select(timeout)
+            while os.getpid() != pid:  # Unlike a thread, a greenlet survives a fork, and would read the parent's data.
+                time.sleep(3600)
+        return ready
 
 
 class Loop(asyncio.SelectorEventLoop):
     """Resolves names without the default executor, which Python shuts down when the main thread returns."""
 
     def __init__(self) -> None:
-        super().__init__(_selector())
+        super().__init__(_GreenletSelector() if threads_are_greenlets() else _Selector())
+        self.displaced: asyncio.AbstractEventLoop | None = None
+        """The loop that another greenlet was running when this one resumed."""
+
+    def run_forever(self) -> None:
+        if not threads_are_greenlets():
+            return super().run_forever()
+        self.displaced = asyncio._get_running_loop()
+        asyncio._set_running_loop(None)
+        try:
+            super().run_forever()
+        finally:
+            asyncio._set_running_loop(self.displaced)
 
     async def getaddrinfo(self, host: Any, port: Any, **options: int) -> Any:
-        return await call_on_daemon("gq-resolver", lambda: native(socket, "getaddrinfo")(host, port, **options))
+        return await call_on_daemon("gq-resolver", lambda: socket.getaddrinfo(host, port, **options))
 
     async def getnameinfo(self, sockaddr: Any, flags: int = 0) -> Any:
-        return await call_on_daemon("gq-resolver", lambda: native(socket, "getnameinfo")(sockaddr, flags))
+        return await call_on_daemon("gq-resolver", lambda: socket.getnameinfo(sockaddr, flags))
 
 
 async def call_on_daemon(name: str, function: Callable[[], T]) -> T:

@@ -15,6 +15,7 @@ from ._dispatcher import Dispatcher
 from ._io import io_thread
 from ._session import Session
 from ._signals import stopping_on_signals
+from ._threads import Loop, threads_are_greenlets
 
 CONCURRENCY = 8
 DRAIN_TIMEOUT = 25.0
@@ -59,6 +60,7 @@ class Worker:
         self._tags = list(tags)
         self._name = name or socket.gethostname()[:200]
         self._session: Session | None = None
+        self._dispatcher: Dispatcher | None = None
         self._stopped = False
 
     def run(self) -> None:
@@ -67,8 +69,9 @@ class Worker:
         Outages are waited out. An error that no retry can fix, such as a revoked token, is raised after the drain.
         """
         io_thread()  # Its creation takes a lock, which a signal handler must not wait for.
+        loop = Loop() if threads_are_greenlets() else asyncio.new_event_loop()
         # asyncio.run would wait forever for a handler that ignores its cancellation.
-        with contextlib.closing(asyncio.new_event_loop()) as loop, stopping_on_signals(self.stop):
+        with contextlib.closing(loop), stopping_on_signals(self.stop):
             loop.run_until_complete(self.serve())
             loop.run_until_complete(loop.shutdown_asyncgens())
 
@@ -89,6 +92,10 @@ class Worker:
         """Starts the drain, and returns immediately. It may be called from any thread, also before the worker runs."""
         io_thread().loop.call_soon_threadsafe(self._stop, self._drain_timeout)
 
+    @property
+    def _has_interrupted(self) -> bool:
+        return self._dispatcher is not None and self._dispatcher.has_interrupted
+
     def _stop(self, drain_timeout: float) -> None:
         self._stopped = True
         if self._session:
@@ -100,6 +107,7 @@ class Worker:
         name = f"{self._name}-{os.getpid()}-{uuid.uuid4().hex[:6]}"
         dispatcher = Dispatcher(self._queue, self._handlers, handler_loop, self._concurrency, self._prefetch)
         identity = {"worker": name, "types": sorted(self._handlers), "tags": self._tags}
+        self._dispatcher = dispatcher
         self._session = Session(self._queue, dispatcher, identity)
         if not self._stopped:
             await self._session.run(self._drain_timeout)
