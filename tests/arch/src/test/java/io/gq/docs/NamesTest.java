@@ -47,6 +47,7 @@ class NamesTest {
             "BufferedWriteChannel",
             "DeleteObject",
             "GetObject",
+            "KillMode",
             "ListBucket",
             "MaxDirectMemorySize",
             "O_DIRECT",
