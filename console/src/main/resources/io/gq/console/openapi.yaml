@@ -2716,8 +2716,8 @@ components:
         id: {type: string, description: "The default is the Idempotency-Key header, or else a random id."}
         type: {type: string}
         key: {type: string}
-        payload: {description: "A string is stored as its text, and any other JSON value exactly as written."}
-        payload_base64: {type: string}
+        payload: {description: "A string is stored as text, unless the header Gq-Job-Format is json. Any other value is stored as JSON, exactly as written."}
+        payload_base64: {type: string, description: Stored as bytes.}
         priority: {type: integer}
         delay_ms: {type: integer, format: int64}
         timeout_ms: {type: integer, format: int64}
@@ -2727,6 +2727,8 @@ components:
         tags: {type: array, items: {type: string}}
         headers: {type: object, additionalProperties: {type: string}, description: "Up to 100, such as traceparent. Names must not start with gq-. A worker finds them in the leased record."}
         batch: {type: string, description: "The batch that counts the job, of up to 230 characters."}
+        backoff_ms: {type: array, items: {type: integer, format: int64}, description: "Up to 20 delays, one after each failure, of which the last one repeats. Overrides the queue's backoff."}
+        ttl_ms: {type: integer, format: int64, description: "The job is dead if an attempt would start later than this after it became due."}
         replace: {type: boolean, description: Replaces a cancelled job with the same key and id.}
     NewJobs:
       type: object
@@ -2762,6 +2764,7 @@ components:
       properties:
         id: {type: string}
         created: {type: boolean, description: False if the queue already knew the key and id.}
+        known_type: {type: string, description: "The type of the job that the queue already knew, if it differs from the requested one. The requested job does not run."}
     Attempt:
       type: object
       required: [ended_ms, worker, text]
@@ -2787,7 +2790,9 @@ components:
         retry_at_ms: {type: integer, format: int64}
         progress: {type: string}
         result: {type: string}
-        result_dropped: {type: boolean, description: "The job completed with a result of more than 64 KB, which was not stored."}
+        result_format: {type: string, enum: [text], description: "The result is text, even if it parses as JSON."}
+        result_dropped: {type: boolean, description: "The job has completed, but its result was not stored."}
+        result_dropped_reason: {type: string}
         enqueued_ms: {type: integer, format: int64, description: "When it entered the queue. It does so again when its delay ends, and when a dead job is retried."}
         started_ms: {type: integer, format: int64, description: When it was last leased to a worker.}
         ended_ms: {type: integer, format: int64}
@@ -2795,7 +2800,14 @@ components:
         after_batch: {type: string, description: "The batch that a completion job still waits for. Its due_ms is then the end of the year 9999."}
         dead_letter: {type: string}
         history: {type: array, items: {$ref: "#/components/schemas/Attempt"}}
-        payload: {$ref: "#/components/schemas/Bytes", description: Absent in lists.}
+        payload: {$ref: "#/components/schemas/Bytes", description: "Absent in lists and once retention has deleted the record, as are the following fields."}
+        payload_format: {type: string, enum: [text, json, bytes], description: Absent if the payload is unmarked.}
+        tags: {type: array, items: {type: string}}
+        headers: {type: object, additionalProperties: {type: string}}
+        timeout_ms: {type: integer, format: int64}
+        max_attempts: {type: integer}
+        backoff_ms: {type: array, items: {type: integer, format: int64}}
+        ttl_ms: {type: integer, format: int64}
     JobPage:
       type: object
       required: [items, unavailable_partitions]
@@ -2834,7 +2846,8 @@ components:
     Completion:
       type: object
       properties:
-        result: {description: "A string is stored as its text, and any other JSON value exactly as written. A result of more than 64 KB completes the job and is dropped."}
+        result: {description: "A string is stored as text, unless the header Gq-Job-Format is json. Any other value is stored exactly as written. A result of more than 64 KB completes the job and is dropped."}
+        result_dropped: {type: string, description: "Instead of a result, the reason why the worker cannot send it."}
     Failure:
       type: object
       required: [cause]

@@ -107,7 +107,9 @@ public enum Feature {
     /** Commands that name the transaction, topic or other object that they act on by its identity. */
     NAMED_IDENTITIES(5),
     /** A queue remembers its recent settlements, so that one that is sent again succeeds. */
-    REPEATED_SETTLEMENTS(5);
+    REPEATED_SETTLEMENTS(5),
+    /** A job's stored result records that it is text, or why it was dropped. */
+    RESULT_KINDS(5);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

@@ -110,6 +110,14 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
     }
 
     @Override
+    public CompletableFuture<List<@Nullable String>> otherTypes(
+            Principal principal, String queue, int partition, List<KnownJob> jobs) {
+        checkQueueOrOwns(principal, Operation.DESCRIBE, queue);
+        topics(queue).forEach(topics -> checkTopic(principal, Operation.WRITE, topics.topic()));
+        return service.otherTypes(principal, queue, partition, jobs);
+    }
+
+    @Override
     public CompletableFuture<BatchTally> batch(Principal principal, String queue, String batch) {
         checkRead(principal, queue);
         return service.batch(principal, queue, batch);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
+import io.gq.core.record.RecordHeader;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.QueueService.JobPage;
 import io.gq.core.service.QueueService.JobQuery;
@@ -109,8 +110,11 @@ final class JobSearch {
     private void add(Job job) {
         jobs.add(job);
         bytesLeft -=
-                bytes(job.id(), job.key(), job.type(), job.worker(), job.progress(), job.batch(), job.afterBatch());
+                bytes(job.id(), job.key(), job.type(), job.worker(), job.progress(), job.batch(), job.afterBatch(), job.droppedReason());
         bytesLeft -= job.payload() == null ? 0 : job.payload().remaining();
+        for (RecordHeader header : job.headers()) {
+            bytesLeft -= bytes(header.key()) + (header.value() == null ? 0 : header.value().remaining());
+        }
         for (Attempt attempt : job.history()) {
             bytesLeft -= bytes(attempt.worker(), attempt.text());
         }

@@ -25,10 +25,12 @@ import io.gq.core.service.QueueService.NewQueue;
 import io.gq.core.service.QueueService.Worker;
 import io.gq.core.service.WorkStream;
 import io.gq.core.time.Scheduler;
+import io.gq.partition.leader.queue.JobLookup;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.state.queue.Lease;
 import io.gq.partition.tier.NotLocalException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -227,6 +229,20 @@ final class LeaderQueueService implements QueueService {
 
     private static boolean hasAll(JobPage page, List<String> ids) {
         return page.jobs().stream().map(Job::id).collect(Collectors.toSet()).containsAll(ids);
+    }
+
+    @Override
+    public CompletableFuture<List<@Nullable String>> otherTypes(
+            Principal principal, String queue, int partition, List<KnownJob> jobs) {
+        LedQueue led = serving(queue, partition);
+        return NotLocalException.retrying(
+                () -> {
+                    JobLookup lookup = led.reader().jobs();
+                    List<@Nullable String> types = new ArrayList<>();
+                    jobs.forEach(job -> types.add(lookup.otherType(job.id(), job.key(), job.type()).orElse(null)));
+                    return types;
+                },
+                env.reads());
     }
 
     @Override

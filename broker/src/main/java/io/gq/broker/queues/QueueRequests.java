@@ -6,6 +6,7 @@ import io.gq.core.QueueLimits;
 import io.gq.core.QueueRange;
 import io.gq.core.Rate;
 import io.gq.core.queue.Job;
+import io.gq.core.queue.JobResult;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueuePolicy;
@@ -108,16 +109,23 @@ final class QueueRequests {
     }
 
     static List<Settlement> settlements(List<io.gq.proto.v1.Settlement> settlements) {
-        return settlements.stream()
-                .map(one -> new Settlement(
-                        kind(one),
-                        one.getPartition(),
-                        one.getFromOffset(),
-                        one.getToOffset(),
-                        one.getToken(),
-                        Duration.ofMillis(one.getDelayMs()),
-                        one.getLongResult().isEmpty() ? one.getCause() : one.getLongResult()))
-                .toList();
+        return settlements.stream().map(QueueRequests::settlement).toList();
+    }
+
+    private static Settlement settlement(io.gq.proto.v1.Settlement one) {
+        JobResult result = JobResult.of(
+                one.getLongResult().isEmpty() ? one.getCause() : one.getLongResult(),
+                one.getTextResult(),
+                one.getDroppedReason());
+        return new Settlement(
+                kind(one),
+                one.getPartition(),
+                one.getFromOffset(),
+                one.getToOffset(),
+                one.getToken(),
+                Duration.ofMillis(one.getDelayMs()),
+                result.text(),
+                result.kind());
     }
 
     private static Settlement.Kind kind(io.gq.proto.v1.Settlement settlement) {

@@ -9,6 +9,7 @@ import io.gq.core.LeaseLostException;
 import io.gq.core.TopicId;
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
+import io.gq.core.queue.JobResult;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.Letter;
 import io.gq.core.queue.LetterId;
@@ -188,7 +189,10 @@ final class QueueResponses {
                 .setStartedMs(job.times().startedMs())
                 .setEndedMs(job.times().endedMs())
                 .setBatch(job.batch())
-                .setAfterBatch(job.afterBatch());
+                .setAfterBatch(job.afterBatch())
+                .setTextResult(job.resultKind() == JobResult.Kind.TEXT)
+                .setDroppedReason(job.droppedReason());
+        job.headers().forEach(header -> info.addHeaders(header(header)));
         for (Attempt attempt : job.history()) {
             info.addHistory(JobAttempt.newBuilder()
                     .setEndedMs(attempt.endedMs())
@@ -200,6 +204,12 @@ final class QueueResponses {
         }
         bytes(job.payload()).ifPresent(info::setPayload);
         return info.build();
+    }
+
+    private static DeadLetterHeader header(RecordHeader header) {
+        DeadLetterHeader.Builder message = DeadLetterHeader.newBuilder().setKey(header.key());
+        bytes(header.value()).ifPresent(message::setValue);
+        return message.build();
     }
 
     private static JobState state(Job job) {
@@ -256,10 +266,7 @@ final class QueueResponses {
                 .setTruncated(letter.truncated());
         bytes(record.key()).ifPresent(info::setKey);
         bytes(record.value()).ifPresent(info::setValue);
-        for (RecordHeader header : record.headers()) {
-            DeadLetterHeader.Builder added = info.addHeadersBuilder().setKey(header.key());
-            bytes(header.value()).ifPresent(added::setValue);
-        }
+        record.headers().forEach(header -> info.addHeaders(header(header)));
         return info.build();
     }
 

@@ -96,6 +96,12 @@ final class FakeQueues implements QueueService {
     }
 
     @Override
+    public CompletableFuture<List<@Nullable String>> otherTypes(
+            Principal principal, String queue, int partition, List<KnownJob> jobs) {
+        return unknown(queue);
+    }
+
+    @Override
     public CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query) {
         Job job = new Job(
                 "id",

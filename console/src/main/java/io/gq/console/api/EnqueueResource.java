@@ -7,20 +7,25 @@ import io.gq.console.http.Request;
 import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
+import io.gq.core.queue.JobFormat;
 import io.gq.core.record.BrokerHeaders;
+import io.gq.core.service.QueueService.KnownJob;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.QueueService.Queue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Enqueues jobs, one or many at a time. */
-record EnqueueResource(Cluster cluster, RecordWriter writer, BulkWriter bulk) {
+record EnqueueResource(Cluster cluster, RecordWriter writer, BulkWriter bulk, TypeConflicts conflicts) {
 
-    record Enqueued(String id, boolean created) {}
+    /** @param knownType of the job that the queue already knew, if it differs */
+    record Enqueued(String id, boolean created, @Nullable String knownType) {}
 
     private record NewJobs(@Nullable List<NewJob> items) {}
 
@@ -40,8 +45,13 @@ record EnqueueResource(Cluster cluster, RecordWriter writer, BulkWriter bulk) {
                 "The Idempotency-Key header differs from the job's id.");
         String id = Objects.requireNonNullElseGet(job.id() == null ? header : job.id(), cluster::randomId);
         Queue queue = cluster.queue(request.principal(), request.path("queue"));
-        return writer.write(request.principal(), queue.topic(), job.draft(cluster, queue, id))
-                .thenApply(written -> Response.created(!written.known(), new Enqueued(id, !written.known())));
+        return write(request, queue, job.draft(cluster, queue, id, StringFormat.of(request)), job.known(id));
+    }
+
+    CompletableFuture<Response> write(Request request, Queue queue, RecordDraft record, KnownJob job) {
+        return writer.write(request.principal(), queue.topic(), record)
+                .thenCompose(written -> outcomes(request, queue, List.of(job), written.known() ? Set.of(0) : Set.of()))
+                .thenApply(all -> Response.created(all.get(0).created(), all.get(0)));
     }
 
     private CompletableFuture<?> enqueueAll(Request request) {
@@ -51,13 +61,14 @@ record EnqueueResource(Cluster cluster, RecordWriter writer, BulkWriter bulk) {
                 request.header("Idempotency-Key") == null,
                 "The Idempotency-Key header is for a single job. Give each job an id instead.");
         Queue queue = cluster.queue(request.principal(), request.path("queue"));
-        List<String> ids = jobs.stream()
-                .map(job -> Objects.requireNonNullElseGet(job.id(), cluster::randomId))
+        List<KnownJob> named = jobs.stream()
+                .map(job -> job.known(Objects.requireNonNullElseGet(job.id(), cluster::randomId)))
                 .toList();
+        JobFormat strings = StringFormat.of(request);
         List<RecordDraft> records = new ArrayList<>();
         for (int i = 0; i < jobs.size(); i++) {
             try {
-                RecordDraft record = jobs.get(i).draft(cluster, queue, ids.get(i));
+                RecordDraft record = jobs.get(i).draft(cluster, queue, named.get(i).id(), strings);
                 var unused = Inputs.parsed(() -> BrokerHeaders.of(record.headers()));
                 records.add(record);
             } catch (BrokerException e) {
@@ -65,8 +76,20 @@ record EnqueueResource(Cluster cluster, RecordWriter writer, BulkWriter bulk) {
             }
         }
         return bulk.write(request.principal(), queue.topic(), records)
-                .thenApply(known -> Page.of(IntStream.range(0, ids.size())
-                        .mapToObj(i -> new Enqueued(ids.get(i), !known.contains(i)))
-                        .toList()));
+                .thenCompose(known -> outcomes(request, queue, named, known))
+                .thenApply(Page::of);
+    }
+
+    /** @param known the indexes of the jobs that the queue already knew */
+    private CompletableFuture<List<Enqueued>> outcomes(
+            Request request, Queue queue, List<KnownJob> jobs, Set<Integer> known) {
+        CompletableFuture<Map<KnownJob, String>> types = known.isEmpty()
+                ? CompletableFuture.completedFuture(Map.of())
+                : conflicts.among(request.principal(), queue, known.stream().map(jobs::get).toList());
+        return types.thenApply(other -> IntStream.range(0, jobs.size())
+                .mapToObj(i -> known.contains(i)
+                        ? new Enqueued(jobs.get(i).id(), false, other.get(jobs.get(i)))
+                        : new Enqueued(jobs.get(i).id(), true, null))
+                .toList());
     }
 }

@@ -4,7 +4,6 @@ import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
-import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.service.QueueService.Queue;
@@ -12,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Seals batches of jobs and counts their jobs. */
-record JobBatchesResource(Cluster cluster, RecordWriter writer, JobsResource jobs) {
+record JobBatchesResource(Cluster cluster, EnqueueResource enqueue, JobsResource jobs) {
 
     private record Batch(
             String name,
@@ -30,13 +29,12 @@ record JobBatchesResource(Cluster cluster, RecordWriter writer, JobsResource job
     private CompletableFuture<?> seal(Request request) {
         String name = name(request);
         Queue queue = cluster.queue(request.principal(), request.path("queue"));
-        return writer.write(
-                        request.principal(),
-                        queue.topic(),
-                        request.body(NewJob.class).completionDraft(cluster, queue, name))
-                .thenApply(written -> Response.created(
-                        !written.known(),
-                        new EnqueueResource.Enqueued(BatchHeaders.completionId(name), !written.known())));
+        NewJob job = request.body(NewJob.class);
+        return enqueue.write(
+                request,
+                queue,
+                job.completionDraft(cluster, queue, name, StringFormat.of(request)),
+                job.known(BatchHeaders.completionId(name)));
     }
 
     private CompletableFuture<?> get(Request request) {

@@ -5,8 +5,13 @@ import static java.util.Objects.requireNonNullElse;
 import io.gq.core.QueueId;
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
-import io.gq.core.queue.Settlement;
+import io.gq.core.queue.JobFormat;
+import io.gq.core.queue.JobOptions;
+import io.gq.core.queue.JobResult;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a job. */
@@ -33,13 +38,23 @@ record JobView(
         @Nullable Long endedMs,
         @Nullable Boolean resultDropped,
         @Nullable String batch,
-        @Nullable String afterBatch) {
+        @Nullable String afterBatch,
+        @Nullable String resultFormat,
+        @Nullable String resultDroppedReason,
+        @Nullable String payloadFormat,
+        @Nullable List<String> tags,
+        @Nullable Map<String, String> headers,
+        @Nullable Long timeoutMs,
+        @Nullable Integer maxAttempts,
+        @Nullable List<Long> backoffMs,
+        @Nullable Long ttlMs) {
 
     static JobView of(QueueId queue, Job job, int bytesMax) {
         List<Attempt> history = job.history();
         String last = history.isEmpty() ? "" : history.get(history.size() - 1).text();
         boolean completed = job.state() == Job.State.COMPLETED;
-        boolean dropped = completed && last.equals(Settlement.RESULT_DROPPED);
+        boolean dropped = job.resultKind() == JobResult.Kind.DROPPED;
+        JobOptions options = JobOptions.of(job.headers());
         return new JobView(
                 job.id(),
                 queue.toString(),
@@ -56,14 +71,30 @@ record JobView(
                 Texts.orNull(job.progress()),
                 completed && !dropped ? last : null,
                 job.letter() == null ? null : LocalLetters.id(job.letter()),
-                history,
+                dropped ? withNotice(history, job.droppedReason()) : history,
                 Bytes.of(job.payload(), bytesMax),
                 Texts.timeOrNull(job.times().enqueuedMs()),
                 Texts.timeOrNull(job.times().startedMs()),
                 Texts.timeOrNull(job.times().endedMs()),
                 dropped ? true : null,
                 Texts.orNull(job.batch()),
-                Texts.orNull(job.afterBatch()));
+                Texts.orNull(job.afterBatch()),
+                job.resultKind() == JobResult.Kind.TEXT ? JobFormat.TEXT.label() : null,
+                Texts.orNull(job.droppedReason()),
+                Texts.orNull(options.format().label()),
+                options.tags().isEmpty() ? null : options.tags(),
+                options.headers().isEmpty() ? null : options.headers(),
+                Texts.timeOrNull(options.timeout().toMillis()),
+                options.attemptsMax().isPresent() ? Integer.valueOf(options.attemptsMax().getAsInt()) : null,
+                options.backoff().isEmpty() ? null : options.backoff().stream().map(Duration::toMillis).toList(),
+                Texts.timeOrNull(options.timeToLive().toMillis()));
+    }
+
+    private static List<Attempt> withNotice(List<Attempt> history, String droppedReason) {
+        List<Attempt> shown = new ArrayList<>(history);
+        Attempt last = shown.remove(shown.size() - 1);
+        shown.add(new Attempt(last.endedMs(), last.worker(), JobResult.notice(droppedReason)));
+        return shown;
     }
 
     long recencyMs() {

@@ -13,6 +13,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.queue.BatchResult;
+import io.gq.core.queue.JobResult;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
@@ -55,12 +56,34 @@ final class Leases {
             @Nullable BatchResult batchResult,
             RecordView record) {}
 
-    private record Settle(String queue, LeaseId lease, Settlement.Kind kind, long delayMs, String text) {}
+    private record Settle(
+            String queue,
+            LeaseId lease,
+            Settlement.Kind kind,
+            long delayMs,
+            String text,
+            boolean textResult,
+            @Nullable String droppedReason) {}
 
     /** What a worker reports about one lease. */
-    record Report(LeaseId lease, Settlement.Kind kind, long delayMs, String text) {
+    record Report(LeaseId lease, Settlement.Kind kind, long delayMs, String text, boolean textResult, @Nullable String droppedReason) {
+
+        Report(LeaseId lease, Settlement.Kind kind, long delayMs, String text) {
+            this(lease, kind, delayMs, text, false, null);
+        }
+
+        static Report completion(LeaseId lease, JobResult result) {
+            return new Report(
+                    lease,
+                    Settlement.Kind.ACKNOWLEDGE,
+                    0,
+                    result.plainText(),
+                    result.kind() == JobResult.Kind.TEXT,
+                    Texts.orNull(result.droppedReason()));
+        }
 
         Settlement settlement() {
+            JobResult result = JobResult.of(text, textResult, droppedReason == null ? "" : droppedReason);
             return new Settlement(
                     kind,
                     lease.partition(),
@@ -68,7 +91,8 @@ final class Leases {
                     lease.offset() + 1,
                     lease.token(),
                     Duration.ofMillis(delayMs),
-                    text);
+                    result.text(),
+                    result.kind());
         }
     }
 
@@ -114,7 +138,7 @@ final class Leases {
                 queue.topic(),
                 lease.partition(),
                 settle,
-                new Settle(queue.name(), lease, report.kind(), report.delayMs(), report.text()));
+                new Settle(queue.name(), lease, report.kind(), report.delayMs(), report.text(), report.textResult(), report.droppedReason()));
     }
 
     /** Returns an outcome for each report, in order. The partitions succeed or fail separately. */
@@ -236,7 +260,7 @@ final class Leases {
 
     private CompletableFuture<Void> localSettle(Principal principal, Settle request) {
         Settlement settlement =
-                new Report(request.lease(), request.kind(), request.delayMs(), request.text()).settlement();
+                new Report(request.lease(), request.kind(), request.delayMs(), request.text(), request.textResult(), request.droppedReason()).settlement();
         return cluster.local()
                 .queues()
                 .settle(principal, request.queue(), List.of(settlement))

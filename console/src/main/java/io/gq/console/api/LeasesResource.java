@@ -10,6 +10,8 @@ import io.gq.console.http.Payload;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
+import io.gq.core.queue.JobFormat;
+import io.gq.core.queue.JobResult;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement.Kind;
 import io.gq.core.service.QueueService;
@@ -47,11 +49,17 @@ record LeasesResource(Cluster cluster, Leases leases) {
         }
     }
 
-    private record Completion(@Nullable Payload result) {
+    private record Completion(@Nullable Payload result, @Nullable String resultDropped) {
 
-        Report report(String lease) {
-            return new Report(
-                    LeaseId.parse(lease), Kind.ACKNOWLEDGE, 0, requireNonNullElse(Payload.textOf(result), ""));
+        Report report(String lease, JobFormat strings) {
+            Inputs.check(result == null || resultDropped == null, "Send either result or result_dropped.");
+            Inputs.check(!"".equals(resultDropped), "The field result_dropped must state the reason.");
+            return Report.completion(
+                    LeaseId.parse(lease),
+                    JobResult.of(
+                            requireNonNullElse(Payload.textOf(result), ""),
+                            result != null && result.isString() && strings == JobFormat.TEXT,
+                            requireNonNullElse(resultDropped, "")));
         }
     }
 
@@ -88,10 +96,10 @@ record LeasesResource(Cluster cluster, Leases leases) {
             @Nullable Release release,
             @Nullable Extension extend) {
 
-        Report report() {
+        Report report(JobFormat strings) {
             String id = Inputs.required("lease", lease);
             List<Report> given = Stream.of(
-                            complete == null ? null : complete.report(id),
+                            complete == null ? null : complete.report(id, strings),
                             fail == null ? null : fail.report(id),
                             release == null ? null : release.report(id),
                             extend == null ? null : extend.report(id))
@@ -112,7 +120,7 @@ record LeasesResource(Cluster cluster, Leases leases) {
                 request -> settle(request, request.body(Extension.class)::report));
         routes.data(
                 "/queues/{queue}/leases/{lease}/complete",
-                request -> settle(request, request.body(Completion.class)::report));
+                this::complete);
         routes.data(
                 "/queues/{queue}/leases/{lease}/fail", request -> settle(request, request.body(Failure.class)::report));
         routes.data(
@@ -136,6 +144,11 @@ record LeasesResource(Cluster cluster, Leases leases) {
                 .thenApply(Page::of);
     }
 
+    private CompletableFuture<?> complete(Request request) {
+        Completion completion = request.body(Completion.class);
+        return settle(request, lease -> completion.report(lease, StringFormat.of(request)));
+    }
+
     private CompletableFuture<?> settle(Request request, Function<String, Report> report) {
         QueueService.Queue queue = cluster.queue(request.principal(), request.path("queue"));
         return leases.settle(request.principal(), queue, report.apply(request.path("lease")));
@@ -146,10 +159,11 @@ record LeasesResource(Cluster cluster, Leases leases) {
                 Inputs.required("items", request.body(Settlements.class).items());
         Inputs.range("number of items", items.size(), 0, ITEMS_MAX);
         QueueService.Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        JobFormat strings = StringFormat.of(request);
         List<Report> reports = new ArrayList<>();
         for (Settlement item : items) {
             try {
-                reports.add(item.report());
+                reports.add(item.report(strings));
             } catch (BrokerException e) {
                 throw Failures.inItem(reports.size(), e);
             }

@@ -9,6 +9,7 @@ import io.gq.console.http.Payload;
 import io.gq.core.Feature;
 import io.gq.core.queue.JobEncoding;
 import io.gq.core.queue.JobExtras;
+import io.gq.core.queue.JobFormat;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.service.QueueService;
@@ -36,18 +37,25 @@ record NewJob(
         boolean replace,
         @Nullable Long runAtMs,
         @Nullable Map<String, String> headers,
-        @Nullable String batch) {
+        @Nullable String batch,
+        @Nullable List<Long> backoffMs,
+        long ttlMs) {
 
-    RecordDraft draft(Cluster cluster, QueueService.Queue queue, String jobId) {
-        return draft(cluster, queue, jobId, "");
+    /** @param strings the format of a payload that is a JSON string */
+    RecordDraft draft(Cluster cluster, QueueService.Queue queue, String jobId, JobFormat strings) {
+        return draft(cluster, queue, jobId, "", strings);
     }
 
-    RecordDraft completionDraft(Cluster cluster, QueueService.Queue queue, String awaited) {
+    RecordDraft completionDraft(Cluster cluster, QueueService.Queue queue, String awaited, JobFormat strings) {
         Inputs.check(id == null, "A completion job can have no id. Its id is BATCH@completion.");
-        return draft(cluster, queue, BatchHeaders.completionId(awaited), awaited);
+        return draft(cluster, queue, BatchHeaders.completionId(awaited), awaited, strings);
     }
 
-    private RecordDraft draft(Cluster cluster, QueueService.Queue queue, String jobId, String awaited) {
+    QueueService.KnownJob known(String jobId) {
+        return new QueueService.KnownJob(jobId, requireNonNullElse(key, jobId), requireNonNullElse(type, ""));
+    }
+
+    private RecordDraft draft(Cluster cluster, QueueService.Queue queue, String jobId, String awaited, JobFormat strings) {
         if (!queue.policy().jobs()) {
             throw Failures.conflict("Queue " + queue.name()
                     + " is not a job queue. Write records to its topic, or convert it with: gq-admin alter-queue "
@@ -63,7 +71,10 @@ record NewJob(
                 runAtMs == null ? OptionalLong.empty() : OptionalLong.of(runAtMs),
                 requireNonNullElse(headers, Map.of()),
                 batch == null ? "" : BatchHeaders.checkName(batch),
-                awaited));
+                awaited,
+                format(strings),
+                backoffMs == null ? List.of() : backoffMs.stream().map(Duration::ofMillis).toList(),
+                Duration.ofMillis(ttlMs)));
         if (extras.usesBatches()) {
             cluster.require(Feature.JOB_BATCHES, "A batch of jobs");
         }
@@ -89,6 +100,13 @@ record NewJob(
                 job.recordKey(),
                 value,
                 Inputs.parsed(() -> job.validated("max_attempts").headers()));
+    }
+
+    private JobFormat format(JobFormat strings) {
+        if (payload == null) {
+            return payloadBase64 == null ? JobFormat.UNMARKED : JobFormat.BYTES;
+        }
+        return payload.isString() ? strings : JobFormat.JSON;
     }
 
     private OptionalInt attempts() {

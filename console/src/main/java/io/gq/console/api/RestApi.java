@@ -46,12 +46,13 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         // Routes are matched in order, so those of workers and producers come first.
         new LeasesResource(cluster, new Leases(cluster)).register(routes);
         BulkWriter bulk = new BulkWriter(cluster);
-        new EnqueueResource(cluster, writer, bulk).register(routes);
+        EnqueueResource enqueue = new EnqueueResource(cluster, writer, bulk, new TypeConflicts(cluster));
+        enqueue.register(routes);
         new ConsumersResource(cluster, new Membership(cluster, coordinators), logs, scanner).register(routes);
         new ProduceResource(cluster, bulk).register(routes);
         JobsResource jobs = new JobsResource(cluster, changes);
         jobs.register(routes);
-        new JobBatchesResource(cluster, writer, jobs).register(routes);
+        new JobBatchesResource(cluster, enqueue, jobs).register(routes);
         records.register(routes);
         new SessionResource(cluster).register(routes);
         overview.register(routes);

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -156,11 +157,12 @@ public final class Json {
         @Override
         public Payload deserialize(JsonParser parser, DeserializationContext context) throws IOException {
             if (parser.currentToken().isScalarValue()) {
-                return new Payload(context.readValue(parser, String.class));
+                boolean isString = parser.hasToken(JsonToken.VALUE_STRING);
+                return new Payload(context.readValue(parser, String.class), isString);
             }
             int start = (int) parser.currentTokenLocation().getCharOffset();
             int end = (int) parser.skipChildren().currentLocation().getCharOffset();
-            return new Payload(((String) context.getAttribute(Payload.class)).substring(start, end));
+            return new Payload(((String) context.getAttribute(Payload.class)).substring(start, end), false);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.gq.core.queue;
 
+import io.gq.core.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param payload null unless it was requested and retention has not deleted it
  * @param batch the batch that counts the job, or empty
  * @param afterBatch the batch that a completion job still waits for, or empty
+ * @param resultKind what the last attempt's text is if the job has completed
+ * @param droppedReason why its result is not stored, or empty
+ * @param headers the record's, which {@link JobOptions} decodes; empty unless the payload was requested and is still stored
  */
 public record Job(
         String id,
@@ -36,7 +40,10 @@ public record Job(
         @Nullable ByteBuffer payload,
         Times times,
         String batch,
-        String afterBatch) {
+        String afterBatch,
+        JobResult.Kind resultKind,
+        String droppedReason,
+        List<RecordHeader> headers) {
 
     /**
      * Wall times, or 0 if a time is unknown or has not come.
@@ -69,6 +76,30 @@ public record Job(
 
     public Job {
         history = List.copyOf(history);
+        headers = List.copyOf(headers);
+    }
+
+    /** Describes a job without headers, whose result is unmarked. */
+    public Job(
+            String id,
+            String key,
+            String type,
+            int priority,
+            int partition,
+            long offset,
+            State state,
+            int attempts,
+            String worker,
+            long dueMs,
+            long retryAtMs,
+            List<Attempt> history,
+            String progress,
+            @Nullable LetterId letter,
+            @Nullable ByteBuffer payload,
+            Times times,
+            String batch,
+            String afterBatch) {
+        this(id, key, type, priority, partition, offset, state, attempts, worker, dueMs, retryAtMs, history, progress, letter, payload, times, batch, afterBatch, JobResult.Kind.UNMARKED, "", List.of());
     }
 
     /** Describes a job without times and without a batch. */

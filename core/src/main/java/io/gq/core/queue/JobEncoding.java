@@ -91,7 +91,7 @@ public record JobEncoding(
         }
     }
 
-    private static void check(String field, Duration time) {
+    static void check(String field, Duration time) {
         if (time.isNegative() || time.compareTo(TIME_MAX) > 0) {
             throw new IllegalArgumentException(field + ": " + TimeUnit.MILLISECONDS.convert(time) + " (expected: 0 to "
                     + TIME_MAX.toMillis() + ", a year)");

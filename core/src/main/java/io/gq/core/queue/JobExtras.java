@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.RecordHeader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /**
  * The fields of a job that most jobs leave out.
@@ -19,11 +21,22 @@ import java.util.OptionalLong;
  * @param headers the application's own, such as {@code traceparent}
  * @param batch the batch that counts the job, or empty
  * @param afterBatch the batch whose completion job this is, or empty
+ * @param format of the payload
+ * @param backoff the delay after each failure, of which the last one repeats; empty for the queue's
+ * @param timeToLive how long after its due time an attempt may still start; zero for no limit
  */
-public record JobExtras(OptionalLong runAtMs, Map<String, String> headers, String batch, String afterBatch) {
+public record JobExtras(
+        OptionalLong runAtMs,
+        Map<String, String> headers,
+        String batch,
+        String afterBatch,
+        JobFormat format,
+        List<Duration> backoff,
+        Duration timeToLive) {
 
     public static final JobExtras NONE = new JobExtras(OptionalLong.empty(), Map.of(), "", "");
     public static final int HEADERS_MAX = 100;
+    public static final int BACKOFFS_MAX = 20;
 
     private static final String RESERVED_PREFIX = "gq-";
 
@@ -54,6 +67,30 @@ public record JobExtras(OptionalLong runAtMs, Map<String, String> headers, Strin
         if (!afterBatch.isEmpty() && BatchHeaders.checkName(afterBatch).equals(batch)) {
             throw new IllegalArgumentException("A completion job cannot belong to the batch that it waits for.");
         }
+        if (backoff.size() > BACKOFFS_MAX) {
+            throw new IllegalArgumentException(
+                    "backoff_ms: " + backoff.size() + " delays (expected: <= " + BACKOFFS_MAX + ")");
+        }
+        backoff = List.copyOf(backoff);
+        backoff.forEach(delay -> JobEncoding.check("backoff_ms", delay));
+        JobEncoding.check("ttl_ms", timeToLive);
+    }
+
+    /** Describes an unmarked job with the queue's backoff and no expiry. */
+    public JobExtras(OptionalLong runAtMs, Map<String, String> headers, String batch, String afterBatch) {
+        this(runAtMs, headers, batch, afterBatch, JobFormat.UNMARKED, List.of(), Duration.ZERO);
+    }
+
+    public JobExtras withFormat(JobFormat other) {
+        return new JobExtras(runAtMs, headers, batch, afterBatch, other, backoff, timeToLive);
+    }
+
+    public JobExtras withBackoff(List<Duration> delays) {
+        return new JobExtras(runAtMs, headers, batch, afterBatch, format, delays, timeToLive);
+    }
+
+    public JobExtras withTimeToLive(Duration time) {
+        return new JobExtras(runAtMs, headers, batch, afterBatch, format, backoff, time);
     }
 
     /** Returns the headers of a stored job that the application has set. */
@@ -76,6 +113,17 @@ public record JobExtras(OptionalLong runAtMs, Map<String, String> headers, Strin
         List<RecordHeader> encoded = new ArrayList<>();
         headers.forEach((name, value) -> encoded.add(header(name, value)));
         runAtMs.ifPresent(timeMs -> encoded.add(header(BrokerHeaders.DELIVER_AT, timeMs)));
+        if (format != JobFormat.UNMARKED) {
+            encoded.add(header(JobFormat.HEADER, format.label()));
+        }
+        if (!backoff.isEmpty()) {
+            encoded.add(header(
+                    BrokerHeaders.RETRY,
+                    backoff.stream().map(delay -> Long.toString(delay.toMillis())).collect(Collectors.joining(","))));
+        }
+        if (!timeToLive.isZero()) {
+            encoded.add(header(BrokerHeaders.TIME_TO_LIVE, Math.max(1, timeToLive.toMillis())));
+        }
         if (!batch.isEmpty()) {
             encoded.add(header(BatchHeaders.MEMBER, batch));
         }

@@ -9,13 +9,15 @@ import java.time.Duration;
  * @param token the token of their lease
  * @param delay for RELEASE and RETRY the time until redelivery, for EXTEND and START the new lease duration; zero for the queue's default
  * @param text for RETRY and REJECT the cause, for ACKNOWLEDGE the result, for EXTEND the progress
+ * @param resultKind for ACKNOWLEDGE, what the text is
  */
-public record Settlement(Kind kind, int partition, long from, long to, long token, Duration delay, String text) {
+public record Settlement(
+        Kind kind, int partition, long from, long to, long token, Duration delay, String text, JobResult.Kind resultKind) {
 
     /** The largest result that is stored, in UTF-8. A larger one completes the job with {@link #RESULT_DROPPED}. */
     public static final int RESULT_BYTES_MAX = 64 << 10;
 
-    /** Stored in place of a result that is too large. */
+    /** Stands for a dropped result in a job's history, whatever the {@linkplain Job#droppedReason reason}. */
     public static final String RESULT_DROPPED = "[The result was larger than 64 KB and was not stored.]";
 
     /** In characters, the longest result for more than one record, and the longest that feature level 3 stores. */
@@ -46,5 +48,10 @@ public record Settlement(Kind kind, int partition, long from, long to, long toke
         RUN_NOW,
         /** Like UNRECEIVED, for a broken stream: keeps the leases whose token is at most {@code from}, which the worker received. */
         UNRECEIVED_AFTER
+    }
+
+    /** Creates a settlement whose result, if any, is unmarked. */
+    public Settlement(Kind kind, int partition, long from, long to, long token, Duration delay, String text) {
+        this(kind, partition, from, to, token, delay, text, JobResult.Kind.UNMARKED);
     }
 }

@@ -141,6 +141,16 @@ public interface QueueService {
 
     CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query);
 
+    /** A job that was enqueued again. */
+    record KnownJob(String id, String key, String type) {}
+
+    /**
+     * Returns for each job the type under which a partition knows its key and id, or null if that is the same type or the job is gone.
+     * Needs only the permission to enqueue. The future fails with NOT_LEADER unless this broker leads the partition.
+     */
+    CompletableFuture<List<@Nullable String>> otherTypes(
+            Principal principal, String queue, int partition, List<KnownJob> jobs);
+
     /** Counts the jobs of a batch in all partitions, whichever brokers lead them. All counts are zero for an unknown batch. */
     CompletableFuture<BatchTally> batch(Principal principal, String queue, String batch);
 

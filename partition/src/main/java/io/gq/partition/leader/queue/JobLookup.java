@@ -2,10 +2,12 @@ package io.gq.partition.leader.queue;
 
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
+import io.gq.core.queue.JobResult;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.DelayedRecords;
 import io.gq.core.record.Record;
+import io.gq.core.record.RecordHeader;
 import io.gq.partition.leader.delay.WaitingRecords;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.state.content.Content;
@@ -71,6 +73,14 @@ public final class JobLookup {
     /** @param key null for the jobs of every key that have the id, at most 1,000 */
     public List<Job> find(String id, @Nullable String key, boolean payload) {
         return log.decoding(() -> findById(id, key, payload));
+    }
+
+    /** Returns the type of the job with this key and id, unless it is the given one. */
+    public Optional<String> otherType(String id, String key, String type) {
+        return find(id, key, false).stream()
+                .map(Job::type)
+                .filter(known -> !known.equals(Mark.shortened(type)))
+                .findFirst();
     }
 
     private List<Job> findById(String id, @Nullable String key, boolean payload) {
@@ -317,6 +327,13 @@ public final class JobLookup {
         }
         Lease lease = found.lease();
         boolean oneMore = found.state() == Job.State.IN_FLIGHT || found.state() == Job.State.COMPLETED;
+        List<Attempt> history = new ArrayList<>(found.history());
+        JobResult result = JobResult.NONE;
+        if (found.state() == Job.State.COMPLETED && !history.isEmpty()) {
+            Attempt last = history.remove(history.size() - 1);
+            result = StoredResults.decode(last.text());
+            history.add(new Attempt(last.endedMs(), last.worker(), result.plainText()));
+        }
         return new Job(
                 mark.id(),
                 mark.keyText(),
@@ -329,13 +346,16 @@ public final class JobLookup {
                 lease == null ? "" : lease.worker(),
                 dueMs,
                 delivery.state() == State.WAITING ? wallMs + delivery.timeMs() - nowMs : 0,
-                found.history(),
+                history,
                 lease == null ? "" : lease.progress(),
                 delivery.letter(),
                 payload && record != null ? copy(record.value()) : null,
                 times(found, record),
                 mark.batch(),
-                record != null && dueMs == BrokerHeaders.NEVER_MS ? BatchHeaders.awaited(record.headers()) : "");
+                record != null && dueMs == BrokerHeaders.NEVER_MS ? BatchHeaders.awaited(record.headers()) : "",
+                result.kind(),
+                result.droppedReason(),
+                payload && record != null ? copy(record.headers()) : List.of());
     }
 
     private static Job.Times times(Found found, @Nullable Record record) {
@@ -351,6 +371,12 @@ public final class JobLookup {
                         : delivery.enqueuedMs(),
                 delivery.startedMs(),
                 endedMs);
+    }
+
+    private static List<RecordHeader> copy(List<RecordHeader> headers) {
+        return headers.stream()
+                .map(header -> new RecordHeader(header.key(), copy(header.value())))
+                .toList();
     }
 
     /** A slice would keep the whole decompressed batch in memory. */

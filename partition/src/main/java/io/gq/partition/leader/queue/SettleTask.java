@@ -1,6 +1,7 @@
 package io.gq.partition.leader.queue;
 
 import io.gq.core.Feature;
+import io.gq.core.queue.JobResult;
 import io.gq.core.queue.Settlement;
 import io.gq.partition.state.queue.Delivery;
 import io.gq.partition.state.queue.OffsetRange;
@@ -18,9 +19,12 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
     /** Only a single result makes a task larger. Either stays within what {@link EntryDraft#BYTES_MAX} leaves. */
     private static final int BYTES_MAX = 40 << 10;
 
-    private static final int STEP_BYTES = 40;
+    private static final int STEP_BYTES = 44;
     private static final int UTF8_BYTES_PER_CHAR = 3;
     private static final List<Delivery.State> LEASED = List.of(Delivery.State.LEASED);
+
+    /** The libraries of 0.4.0 send too many spaces in place of any result that they drop. */
+    private static final String DROPPED_BY_WORKER = "the worker dropped it, and its log has the reason";
 
     private final List<Piece> pieces = new ArrayList<>();
     private int bytes;
@@ -59,17 +63,33 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
         String text = settlement.text();
         return switch (settlement.kind()) {
             case ACKNOWLEDGE ->
-                details ? storedResult(text) : text.substring(0, Math.min(text.length(), Settlement.RESULT_MAX));
+                details ? result(settlement).text() : truncated(new JobResult(settlement.resultKind(), text).plainText());
             case RETRY, REJECT -> shortened(text, details ? Settlement.CAUSE_MAX : Settlement.TEXT_MAX);
             default -> shortened(text, Settlement.TEXT_MAX);
         };
     }
 
     /** A part of a result would be taken for the whole, and a rejection would run the job again. */
-    private static String storedResult(String text) {
+    private static JobResult result(Settlement settlement) {
+        String text = settlement.text();
+        if (settlement.resultKind() == JobResult.Kind.DROPPED) {
+            return new JobResult(JobResult.Kind.DROPPED, shortened(text, Settlement.TEXT_MAX));
+        }
         boolean fits = UTF8_BYTES_PER_CHAR * (long) text.length() <= Settlement.RESULT_BYTES_MAX
                 || text.getBytes(StandardCharsets.UTF_8).length <= Settlement.RESULT_BYTES_MAX;
-        return fits ? text : Settlement.RESULT_DROPPED;
+        return fits
+                ? new JobResult(settlement.resultKind(), text)
+                : new JobResult(JobResult.Kind.DROPPED, text.isBlank() ? DROPPED_BY_WORKER : JobResult.TOO_LARGE);
+    }
+
+    private static String truncated(String result) {
+        return result.substring(0, Math.min(result.length(), Settlement.RESULT_MAX));
+    }
+
+    private static String stored(JobResult result, EntryDraft draft) {
+        return draft.queue.machine().features().has(Feature.RESULT_KINDS)
+                ? StoredResults.encode(result)
+                : result.plainText();
     }
 
     /** Keeps both ends of a long text: an exception starts with its point, and a program's output ends with it. */
@@ -109,7 +129,7 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
                 draft.queue.level3() && draft.queue.machine().features().has(Feature.JOB_DETAILS);
         String text = details ? piece.text() : limited(piece.settlement(), false);
         return switch (kind) {
-            case ACKNOWLEDGE -> new QueueStep.Acknowledge(offsets, token, text);
+            case ACKNOWLEDGE -> new QueueStep.Acknowledge(offsets, token, details ? stored(result(piece.settlement()), draft) : text);
             case RELEASE -> new QueueStep.Release(offsets, token, draft.nowMs + delay.toMillis(), 0);
             case EXTEND, START ->
                 new QueueStep.Extend(
