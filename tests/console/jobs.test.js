@@ -49,6 +49,8 @@ essential('a job is enqueued with a delay, run now and cancelled', async () => {
   await click('Enqueue job');
   await submit('Enqueue in emails', { ID: 'manual-1', Payload: EXACT_JSON, 'Delay in seconds': '3600' });
   await see('9007199254740993');
+  const stored = await api('get', '/queues/{queue}/jobs/{job}', { queue: 'emails', job: 'manual-1' });
+  assert.equal(stored.payload_format, 'json');
   await click('Run now');
   await submit('Run job manual-1');
   await see('Waiting for a worker');
@@ -147,7 +149,7 @@ scenario('the form and its command line store the same job', async () => {
     assert.equal(record?.value?.data, '/wA=');
     assert.deepEqual(
       record.headers.map(({ value }) => value?.data),
-      ['full', '30000', 'eu,gpu', 'true', '2', 'a=b', MARKUP],
+      ['full', '30000', 'eu,gpu', 'true', '2', 'a=b', 'bytes', MARKUP],
     );
   }
 });

@@ -897,6 +897,7 @@ paths:
       summary: Enqueue a job
       parameters:
         - {name: Idempotency-Key, in: header, schema: {type: string}}
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/NewJob"}}}
       responses:
@@ -937,6 +938,8 @@ paths:
       description: >-
         Nothing is stored if one of the jobs is invalid or too large. After any other error, even 503, some may have
         been stored; the request is safe to retry if every job has an id. Jobs with the same key keep their order.
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/NewJobs"}}}
       responses:
@@ -969,6 +972,8 @@ paths:
         The job runs once every job of the batch has ended. Its id is BATCH@completion, and it can have no id, key,
         delay_ms or run_at_ms of its own. Send the request after the batch's jobs were acknowledged. It is safe to
         retry.
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/NewJob"}}}
       responses:
@@ -1102,6 +1107,8 @@ paths:
       description: >-
         Each item succeeds or fails on its own, unless one is invalid. Repeat an item whose error is retriable or has
         an unknown outcome; if the first request took effect, the repetition succeeds and changes nothing.
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/Settlements"}}}
       responses:
@@ -1131,6 +1138,8 @@ paths:
       operationId: completeLease
       tags: [Workers]
       summary: Acknowledge a job or record
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/Completion"}}}
       responses:
@@ -1278,6 +1287,8 @@ paths:
       operationId: putSchedule
       tags: [Schedules]
       summary: Create or replace a named schedule
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/NewSchedule"}}}
       responses:
@@ -1935,6 +1946,13 @@ components:
     after: {name: after, in: query, schema: {type: string}, description: The next field of the previous page.}
     q: {name: q, in: query, schema: {type: string}, description: "Text to search for, ignoring case."}
     key: {name: key, in: query, schema: {type: string}, description: Required if several jobs have the id.}
+    job_format:
+      name: Gq-Job-Format
+      in: header
+      schema: {type: string, enum: [text, json]}
+      description: >-
+        What a job's payload or result is if it is a string: text, or with json, the source of a JSON value. The default is text. Without a
+        User-Agent, or with that of aiohttp, the string stays unmarked instead, because the libraries of 0.4.0 send such requests.
     expected_id:
       name: expected_id
       in: query

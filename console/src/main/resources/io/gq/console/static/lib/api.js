@@ -1,3 +1,4 @@
+import { stringify } from './json-source.js';
 import { queryString } from './query.js';
 
 /** Relative, so that a proxy can serve the console and the API under a common prefix. */
@@ -42,7 +43,7 @@ export const apiAt = (root) => async (method, path, params, body, signal) => {
   const response = await fetch(url, {
     method: method.toUpperCase(),
     headers: { 'Content-Type': 'application/json', ...(csrfToken && { 'X-CSRF-Token': csrfToken }) },
-    body: JSON.stringify(body),
+    body: stringify(body),
     signal: signal && AbortSignal.any([signal, AbortSignal.timeout(READ_TIMEOUT_MS)]),
   }).catch(() => {
     const hint = 'Check that it is running, or open the console of another broker.';

@@ -75,7 +75,10 @@ class JobFormatTest {
         List<String> jobs = List.of(
                 "{'id':'all','type':'mail','key':'ada','payload':{'n': 1.10, 'big':1e400},'priority':9,'timeout_ms':500,"
                         + "'max_attempts':3,'tags':['gpu','eu'],'headers':{'traceparent':'00-ab','é':'','n':1},"
-                        + "'batch':'b/1','replace':true}",
+                        + "'batch':'b/1','replace':true,'backoff_ms':[0,5000],'ttl_ms':3600000}",
+                "{'id':'digits','payload':'10115'}",
+                "{'id':'braces','payload':'{}'}",
+                "{'id':'blank','payload':''}",
                 "{'id':'text','payload':'é\\n😀','max_retry':2,'replace':false}",
                 "{'id':'bytes','payload':null,'payload_base64':'/wA='}",
                 "{'id':'empty','payload':null,'key':null,'headers':null,'batch':null}",
@@ -126,6 +129,11 @@ class JobFormatTest {
                 "{'tags':[null]}",
                 "{'batch':''}",
                 "{'batch':'" + "x".repeat(2_300) + "'}",
+                "{'backoff_ms':1}",
+                "{'backoff_ms':[-1]}",
+                "{'backoff_ms':[null]}",
+                "{'backoff_ms':[" + "1,".repeat(20) + "1]}",
+                "{'ttl_ms':-1}",
                 "{'replace':'true'}")) {
             assertThat(enqueue(cluster, "invalid", job).exit()).as(job).isEqualTo(2);
             assertThat(post(api, "invalid", job)).as(job).isEqualTo(400);

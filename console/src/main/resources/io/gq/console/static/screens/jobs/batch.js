@@ -11,6 +11,7 @@ import { html } from '../../vendor/vendor.js';
 import { bulkChange } from '../queues/bulk.js';
 import { jobButtons } from './actions.js';
 import { jobLink } from './links.js';
+import { PAYLOAD_FIELD, payloadFields } from './payload.js';
 import { jobBadge, jobDuration, stateTabs } from './states.js';
 import { JobTable, jobDetails } from './table.js';
 
@@ -19,9 +20,10 @@ const sealBatch = (queue, batch) =>
   openAction({
     title: `Seal batch ${batch}`,
     about: 'Enqueues the completion job, which runs once every job of the batch has ended, in any state.',
-    fields: { type: { label: 'Type of the completion job' }, payload: { label: 'Payload', type: 'textarea' } },
+    fields: { type: { label: 'Type of the completion job' }, payload: PAYLOAD_FIELD },
     command: (job) => cli('gq jobs batch seal', [batch], { queue, ...job }),
-    async run(job) {
+    async run({ type, payload }) {
+      const job = { type, ...payloadFields(payload) };
       const { created } = await api('post', '/queues/{queue}/batches/{batch}/seal', { queue, batch }, job);
       if (!created) throw new Error('The batch was already sealed. Its completion job is unchanged.');
       return `Sealed batch ${batch}.`;

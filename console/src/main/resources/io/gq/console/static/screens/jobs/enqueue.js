@@ -1,14 +1,16 @@
 import { api } from '../../lib/api.js';
 import { cli, piped } from '../../lib/cli.js';
+import { stringify } from '../../lib/json-source.js';
 import { navigate } from '../../lib/router.js';
 import { openAction } from '../../ui/action.js';
 import { optional } from '../../ui/field.js';
+import { checkPayload, PAYLOAD_FIELD, payloadFields } from './payload.js';
 
 /** @satisfies {Record<string, import('../../ui/field.js').Field>} */
 const FIELDS = {
   id: { label: 'ID', placeholder: 'Random', half: true },
   type: { label: 'Type', half: true },
-  payload: { label: 'Payload', type: 'textarea' },
+  payload: PAYLOAD_FIELD,
   key: { label: 'Key', placeholder: 'Same as the ID', half: true },
   batch: { label: 'Batch', half: true },
   delay: { label: 'Delay in seconds', type: 'number', half: true },
@@ -23,11 +25,15 @@ const FIELDS = {
   priority: { label: 'Priority', type: 'number', placeholder: '0 to 9', when: ['more', 'on'], half: true },
   attempts: { label: 'Maximum attempts', type: 'number', when: ['more', 'on'], half: true },
   timeout: { label: 'Timeout in seconds', type: 'number', when: ['more', 'on'], half: true },
+  backoff: { label: 'Backoff in seconds', placeholder: 'Such as 1, 10, 60', when: ['more', 'on'], half: true },
+  ttl: { label: 'Expiry in seconds', type: 'number', when: ['more', 'on'], half: true },
   tags: { label: 'Tags', placeholder: 'Such as gpu, eu', when: ['more', 'on'], half: true },
   encoding: {
     label: 'Encoding of the payload',
     choices: [
-      ['', 'Text'],
+      ['', 'Automatic'],
+      ['text', 'Text'],
+      ['json', 'JSON'],
       ['base64', 'Base64'],
     ],
     when: ['more', 'on'],
@@ -46,7 +52,10 @@ const FIELDS = {
 };
 
 /** @param {string} seconds */
-const milliseconds = (seconds) => Number(seconds) * 1000;
+const milliseconds = (seconds) => Math.round(Number(seconds) * 1000);
+
+/** @param {string} text */
+const parseList = (text) => text.split(/[\s,]+/).filter(Boolean);
 
 /** @param {string} text */
 function parseHeaders(text) {
@@ -62,14 +71,16 @@ const newJob = (values) => ({
   id: values.id || undefined,
   type: values.type || undefined,
   key: values.key || undefined,
-  [values.encoding ? 'payload_base64' : 'payload']: values.payload || undefined,
+  ...payloadFields(values.payload, values.encoding),
   batch: values.batch || undefined,
   priority: optional(values.priority, Number),
   max_attempts: optional(values.attempts, Number),
   timeout_ms: optional(values.timeout, milliseconds),
   delay_ms: optional(values.delay, milliseconds),
   run_at_ms: optional(values.runAt, Date.parse),
-  tags: optional(values.tags, (text) => text.split(/[\s,]+/).filter(Boolean)),
+  backoff_ms: optional(values.backoff, (text) => parseList(text).map(milliseconds)),
+  ttl_ms: optional(values.ttl, milliseconds),
+  tags: optional(values.tags, parseList),
   headers: optional(values.headers, parseHeaders),
   replace: optional(values.replace, Boolean),
 });
@@ -80,8 +91,9 @@ export const enqueueJob = (queue) =>
     title: `Enqueue in ${queue}`,
     about: 'A job is identified by its key and ID, so enqueuing it twice has no effect if you give it an ID.',
     fields: FIELDS,
-    command: (values) => piped(JSON.stringify(newJob(values)), cli('gq jobs enqueue', [], { queue })),
+    command: (values) => piped(`${stringify(newJob(values))}`, cli('gq jobs enqueue', [], { queue })),
     async run(values) {
+      checkPayload(values.payload, values.encoding);
       const { id, created } = await api('post', '/queues/{queue}/jobs', { queue }, newJob(values));
       if (!created)
         throw new Error(`The queue already has a job with this key and the id ${id}. Nothing was enqueued.`);

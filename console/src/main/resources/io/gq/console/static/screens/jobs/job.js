@@ -1,4 +1,4 @@
-import { dateTime, NONE, words } from '../../lib/format.js';
+import { dateTime, exactDuration, NONE, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
 import { Copy } from '../../ui/buttons.js';
@@ -56,15 +56,27 @@ function timeline(queue, job) {
 const time = (ms) => (ms ? dateTime(ms) : NONE);
 
 /** @param {Api['Job']} job */
-function resultView({ result, result_dropped }) {
+function resultView({ result, result_dropped, result_dropped_reason = 'it is larger than 64 KB' }) {
   if (result_dropped) {
-    const advice =
-      'The job has completed and does not run again. Store large results elsewhere, and return a reference.';
-    return notice('warn', 'The result was larger than 64 KB and was not stored.', paragraph(advice));
+    const advice = 'The job has completed and does not run again.';
+    return notice('warn', `The result was not stored: ${result_dropped_reason}`, paragraph(advice));
   }
   const size = new TextEncoder().encode(result).length;
   return result && valuePanel('Result', { encoding: 'utf8', data: result, size, truncated: false });
 }
+
+/** The job's own options, which are known as long as its payload is stored. @param {Api['Job']} job */
+const options = ({ payload, payload_format, tags, timeout_ms, max_attempts, backoff_ms, ttl_ms }) =>
+  payload
+    ? {
+        Tags: tags?.join(', ') ?? NONE,
+        Timeout: timeout_ms ? exactDuration(timeout_ms) : "The worker's",
+        'Attempt limit': max_attempts ?? "The queue's",
+        Backoff: backoff_ms?.map((ms) => exactDuration(ms)).join(', ') ?? "The queue's",
+        Expiry: ttl_ms ? exactDuration(ttl_ms) : NONE,
+        'Payload format': payload_format ?? NONE,
+      }
+    : {};
 
 /** @param {string} queue @param {string} id */
 export function jobScreen(queue, id) {
@@ -90,6 +102,7 @@ export function jobScreen(queue, id) {
           Started: time(job.started_ms),
           Ended: time(job.ended_ms),
           Duration: jobDuration(job),
+          ...options(job),
         }),
       ),
       panel('Attempts', timeline(queue, job)),

@@ -4,6 +4,7 @@ import { parseDuration, relative } from '../../lib/format.js';
 import { navigate } from '../../lib/router.js';
 import { openAction } from '../../ui/action.js';
 import { signal } from '../../vendor/vendor.js';
+import { payloadFields } from '../jobs/payload.js';
 import { jobQueueNames } from '../jobs/queues.js';
 
 /** The due time of a paused schedule, and of a job that waits for a batch. */
@@ -73,7 +74,7 @@ export function createSchedule(initialTopic) {
       const job = type || skip || (await jobQueueNames(topic)).includes(topic);
       const body = {
         ...(cron ? { cron, zone } : { every_ms: parseDuration(every) }),
-        ...(job ? { job: { id: name, type: type || undefined, key, payload: value } } : { record: { key, value } }),
+        ...(job ? { job: { id: name, type: type || undefined, key, ...payloadFields(value) } } : { record: { key, value } }),
         skip_if_open: skip ? true : undefined,
       };
       const { replaced, due_ms } = await api(
