@@ -104,6 +104,7 @@ final class NodeApi implements AutoCloseable {
                         runtime.threads().calls()),
                 offered.config(),
                 metrics.frontDoor()::produceReceived,
+                metrics.fetchBytes(),
                 batch -> {
                     var unused =
                             TimedBatch.of(batch, OptionalLong.of(runtime.clock().millis()), new CronCalendar());

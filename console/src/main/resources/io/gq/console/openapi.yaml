@@ -798,6 +798,21 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/WorkerPage"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/unmatched:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: listUnmatchedJobs
+      tags: [Jobs]
+      summary: List pending jobs that match no worker
+      description: >-
+        Grouped by type and tags, the largest group first. The list is empty while it is unknown what one of the workers accepts, as
+        after a change of leader.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/UnmatchedJobsList"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /queues/{queue}/dead-letters:
     parameters:
       - {name: queue, in: path, required: true, schema: {type: string}}
@@ -2833,6 +2848,20 @@ components:
         items: {type: array, items: {$ref: "#/components/schemas/Job"}}
         next: {type: string, description: Pass it as after. Absent on the last page.}
         unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    UnmatchedJobs:
+      type: object
+      required: [type, tags, jobs, at_least, summary]
+      properties:
+        type: {type: string, description: Empty for jobs without one.}
+        tags: {type: array, items: {type: string}}
+        jobs: {type: integer, format: int64}
+        at_least: {type: boolean, description: "Counting is limited, so there may be more."}
+        summary: {type: string}
+    UnmatchedJobsList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/UnmatchedJobs"}}
     LeaseRequest:
       type: object
       required: [worker]
@@ -3187,6 +3216,9 @@ components:
         in_per_s: {type: number}
         out_per_s: {type: number}
         backlog: {type: integer, format: int64}
+        dead_per_s: {type: number, description: "Of a queue, the part of out_per_s that died."}
+        wait_ms: {type: number, description: "Of a queue, the mean time until a record's first delivery. Absent if none was delivered."}
+        duration_ms: {type: number, description: "Of a queue, the mean time from a record's delivery to its acknowledgement. Absent if none was acknowledged."}
     HalfMessage:
       type: object
       required: [group, id, partition, offset, state, prepared_ms, checks, records]

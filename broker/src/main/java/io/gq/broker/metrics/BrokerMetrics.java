@@ -83,6 +83,11 @@ public final class BrokerMetrics implements AutoCloseable {
         return frontDoor;
     }
 
+    /** Returns the counter that every protocol adds to, for consumers and for workers. */
+    public LongConsumer fetchBytes() {
+        return counter("gq_fetch_bytes", "Bytes of records sent to consumers and workers", Map.of());
+    }
+
     /** Bytes of record batches received so far: the counter {@code gq_produce_bytes}. */
     public long produceBytes() {
         return frontDoor.produceBytes();

@@ -1,6 +1,7 @@
 package io.gq.broker.metrics;
 
 import io.gq.core.activity.FlowSample;
+import io.gq.core.activity.QueueWork;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  */
 public final class FlowHistory {
 
-    /** With a sample that differs in every interval, this many take about 25 MB. */
+    /** With a sample that differs in every interval, this many take about 25 MB, or twice that if they are queues. */
     static final int SUBJECTS_MAX = 5_000;
 
     private static final long INTERVAL_MS = FlowSample.INTERVAL.toMillis();
@@ -30,7 +31,12 @@ public final class FlowHistory {
     public record Key(FlowSample.Subject subject, String id) {}
 
     /** @param in counts the records that have arrived, and {@code out} those that have left */
-    public record Counts(long in, long out) {}
+    public record Counts(long in, long out, QueueWork work) {
+
+        public Counts(long in, long out) {
+            this(in, out, QueueWork.NONE);
+        }
+    }
 
     /**
      * @param partitions how many the subject has on all brokers
@@ -101,7 +107,8 @@ public final class FlowHistory {
                         Math.max(0, counts.out() - earlier.out()) / seconds,
                         Math.max(0, counts.in() - counts.out()),
                         1,
-                        now.partitions()));
+                        now.partitions(),
+                        counts.work().perSecondSince(earlier.work(), seconds)));
             }
         }
         return sum;

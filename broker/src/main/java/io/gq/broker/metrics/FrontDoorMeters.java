@@ -34,7 +34,7 @@ final class FrontDoorMeters implements FrontDoorMetrics {
                 Map.of());
         produceTime =
                 metrics.timer("gq_produce", "Produce latency, from the arrival of a batch to its commit", Map.of());
-        fetchBytes = metrics.counter("gq_fetch_bytes", "Bytes of record batches sent to consumers", Map.of());
+        fetchBytes = metrics.fetchBytes();
         fetchTime = metrics.timer("gq_fetch", "Fetch latency, including the time spent in a long poll", Map.of());
         for (ErrorCode code : ErrorCode.values()) {
             refused.put(

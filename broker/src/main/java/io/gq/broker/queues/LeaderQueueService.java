@@ -17,6 +17,7 @@ import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.UnmatchedJobs;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.QueueService.JobPage;
@@ -36,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -46,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves queues from the partitions that this broker leads. Thread-safe. */
 final class LeaderQueueService implements QueueService {
+
+    private static final int UNMATCHED_ROWS_MAX = 20_000;
+    private static final int UNMATCHED_GROUPS_MAX = 100;
 
     /** @param reads may wait for disks */
     record Environment(
@@ -293,8 +298,22 @@ final class LeaderQueueService implements QueueService {
             return new WorkerPage(
                     rest.stream().limit(max).toList(),
                     local.stream().map(LedQueue::partition).toList(),
-                    rest.size() > max);
+                    rest.size() > max,
+                    after.isEmpty() ? unmatched(local, rest) : List.of());
         });
+    }
+
+    private static List<UnmatchedJobs> unmatched(List<LedQueue> local, Collection<Worker> workers) {
+        Set<UnmatchedJobs.Abilities> known = workers.stream()
+                .filter(worker -> worker.sinceLastPoll() != null)
+                .map(worker -> new UnmatchedJobs.Abilities(worker.tags(), worker.types()))
+                .collect(Collectors.toSet());
+        List<UnmatchedJobs> found = local.stream()
+                .flatMap(led -> led.reader().unmatched(known, UNMATCHED_ROWS_MAX / local.size()).stream())
+                .toList();
+        return UnmatchedJobs.merge(found, List.of()).stream()
+                .limit(UNMATCHED_GROUPS_MAX)
+                .toList();
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.gq.core.ErrorCode;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
 import io.gq.core.service.QueueService.Lease;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.leader.queue.Credit;
@@ -233,8 +235,18 @@ final class LeaseCall {
     static void count(List<Leased> delivered, QueueMetrics metrics) {
         for (Leased leased : delivered) {
             long records = leased.to() - leased.from();
-            metrics.delivered(records, leased.attempts() == 0 ? 0 : records);
+            metrics.delivered(records, leased.attempts() == 0 ? 0 : records, bytes(leased));
         }
+    }
+
+    /** Several workers can receive the same batch, each for some of its records. */
+    private static long bytes(Leased leased) {
+        long bytes = 0;
+        for (RecordBatch batch : RecordBatches.in(leased.batches())) {
+            long records = Math.min(leased.to(), batch.nextOffset()) - Math.max(leased.from(), batch.baseOffset());
+            bytes += batch.sizeInBytes() * Math.max(0, records) / (batch.lastOffsetDelta() + 1L);
+        }
+        return bytes;
     }
 
     /** If the release fails, the records are redelivered when their lease expires. */

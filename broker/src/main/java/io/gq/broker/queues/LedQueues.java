@@ -92,11 +92,16 @@ final class LedQueues {
 
     /** The depths of the partitions that are led here, by queue name and partition. */
     public Map<String, Map<Integer, QueueDepth>> depths() {
-        Map<String, Map<Integer, QueueDepth>> depths = new HashMap<>();
+        return read(QueueLeader::depth);
+    }
+
+    /** By queue and partition, of those led here. */
+    <T> Map<String, Map<Integer, T>> read(Function<QueueLeader, T> reader) {
+        Map<String, Map<Integer, T>> values = new HashMap<>();
         all().filter(LedQueue::leads)
-                .forEach(led -> depths.computeIfAbsent(led.queue().name(), name -> new HashMap<>())
-                        .put(led.partition(), led.leader().depth()));
-        return depths;
+                .forEach(led -> values.computeIfAbsent(led.queue().name(), name -> new HashMap<>())
+                        .put(led.partition(), reader.apply(led.leader())));
+        return values;
     }
 
     /** @throws BrokerException UNKNOWN_QUEUE, or NOT_READY while the metadata may be outdated */

@@ -64,7 +64,7 @@ public final class NodeQueues {
         JobBatchCensus census = new JobBatchCensus(state.leaders(), cluster.peers());
         var unused = state.led().add("batches", (replica, term) -> new JobBatchDuty(queues, census, outside, replica));
         QueueMeters.register(runtime.metrics(), queues::depths);
-        state.flows().add(() -> QueueFlows.read(state.images().image(), queues.depths()));
+        state.flows().add(() -> QueueFlows.read(state.images().image(), queues));
         real = instance(node, cluster, queues, authorizedTopics);
         FeatureContext readOnly = node.dryRun();
         dryRun = instance(readOnly, cluster(readOnly, dryRunTopics), queues.readOnly(), dryRunTopics);

@@ -16,6 +16,7 @@ import java.util.function.ToLongFunction;
 public final class QueueMeters implements QueueMetrics {
 
     private final LongConsumer deliveries;
+    private final LongConsumer sentBytes;
     private final LongConsumer retries;
     private final LongConsumer deadLetters;
     private final BrokerMetrics metrics;
@@ -23,6 +24,7 @@ public final class QueueMeters implements QueueMetrics {
     public QueueMeters(BrokerMetrics metrics) {
         this.metrics = metrics;
         deliveries = metrics.counter("gq_queue_deliveries", "Records delivered to workers", Map.of());
+        sentBytes = metrics.fetchBytes();
         retries = metrics.counter("gq_queue_retries", "Redeliveries of records that had failed", Map.of());
         deadLetters = metrics.counter("gq_queue_dead_letters", "Records moved to dead-letter topics", Map.of());
     }
@@ -90,7 +92,8 @@ public final class QueueMeters implements QueueMetrics {
     }
 
     @Override
-    public void delivered(long records, long again) {
+    public void delivered(long records, long again, long bytes) {
+        sentBytes.accept(bytes);
         deliveries.accept(records);
         if (again > 0) {
             retries.accept(again);

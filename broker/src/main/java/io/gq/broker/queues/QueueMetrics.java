@@ -7,8 +7,11 @@ interface QueueMetrics {
 
     QueueMetrics NONE = new QueueMetrics() {};
 
-    /** @param again of these, how many had failed before */
-    default void delivered(long records, long again) {}
+    /**
+     * @param again of these, how many had failed before
+     * @param bytes their share of their batches
+     */
+    default void delivered(long records, long again, long bytes) {}
 
     /** Records were copied to a dead-letter topic. */
     default void deadLettered(long records) {}

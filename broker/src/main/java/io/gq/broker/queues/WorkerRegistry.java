@@ -16,12 +16,14 @@ import java.util.stream.Stream;
 
 /**
  * The workers that are polling this broker or did so recently. Only the recent ones can be evicted early, when they exceed their memory
- * budget; a worker that is waiting or holds a lease is always listed. Thread-safe.
+ * budget; a worker that is waiting or holds a lease is always listed. A busy worker does not poll, so its last request is kept for
+ * longer than it is listed, to report what it accepts. Thread-safe.
  */
 final class WorkerRegistry {
 
     static final Duration REMEMBERED = Duration.ofSeconds(10);
 
+    private static final Duration KEPT = Duration.ofDays(1);
     private static final long RECENT_BYTES_MAX = 4 << 20;
     private static final int ENTRY_BYTES = 256;
     private static final int STRING_BYTES = 48;
@@ -64,7 +66,7 @@ final class WorkerRegistry {
     private void evict(long nowNs) {
         for (Iterator<Recent> entries = recent.values().iterator(); entries.hasNext(); ) {
             Recent oldest = entries.next();
-            if (recentBytes <= RECENT_BYTES_MAX && nowNs - oldest.endedNs() < REMEMBERED.toNanos()) {
+            if (recentBytes <= RECENT_BYTES_MAX && nowNs - oldest.endedNs() < KEPT.toNanos()) {
                 return;
             }
             recentBytes -= oldest.bytes();
@@ -84,7 +86,8 @@ final class WorkerRegistry {
         leased.forEach(
                 (name, records) -> workers.put(name, new Worker(name, records, false, null, Set.of(), Set.of())));
         recent.forEach((key, poll) -> {
-            if (key.queue().equals(queue)) {
+            if (key.queue().equals(queue)
+                    && (nowNs - poll.endedNs() < REMEMBERED.toNanos() || leased.containsKey(key.worker()))) {
                 workers.put(key.worker(), worker(poll.request(), leased, false, nowNs - poll.endedNs()));
             }
         });

@@ -29,9 +29,10 @@ class WorkerRegistryTest {
 
         nowNs += WorkerRegistry.REMEMBERED.toNanos();
 
-        assertThat(registry.list(QUEUE, Map.of("busy", 3L)).values())
+        assertThat(registry.list(QUEUE, Map.of("busy", 3L, "earlier", 1L)).values())
                 .containsExactly(
-                        new Worker("busy", 3, false, null, Set.of(), Set.of()),
+                        new Worker("busy", 3, false, WorkerRegistry.REMEMBERED, Set.of("gpu"), Set.of()),
+                        new Worker("earlier", 1, false, null, Set.of(), Set.of()),
                         new Worker("idle", 0, true, Duration.ZERO, Set.of("gpu"), Set.of()));
         longPoll.run();
         assertThat(registry.list(QUEUE, Map.of()).get("idle").waiting()).isFalse();

@@ -9,11 +9,14 @@ import io.gq.client.admin.BrokerSettings;
 import io.gq.client.admin.ClusterDescription;
 import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.TopicDescription;
+import io.gq.client.queue.QueueDescription;
+import io.gq.client.queue.Queues;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.doctor.Inspection;
 import io.gq.core.doctor.Survey;
+import io.gq.core.queue.UnmatchedJobs;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,6 +80,19 @@ final class ClientSurvey {
                 failures,
                 settings,
                 fullDisks);
+    }
+
+    /** Returns nothing if a queue cannot be examined. */
+    static Optional<Map<String, List<UnmatchedJobs>>> unmatchedJobs(Queues queues) {
+        try {
+            Map<String, List<UnmatchedJobs>> byQueue = new TreeMap<>();
+            queues.list().stream()
+                    .filter(QueueDescription::jobs)
+                    .forEach(queue -> byQueue.put(queue.name(), queues.unmatchedJobs(queue.name())));
+            return Optional.of(byQueue);
+        } catch (GqException e) {
+            return Optional.empty();
+        }
     }
 
     private static Map<Integer, List<Survey.Setting>> settings(Admin admin, List<Integer> nodes) {

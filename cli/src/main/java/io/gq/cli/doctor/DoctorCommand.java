@@ -10,6 +10,7 @@ import io.gq.core.doctor.DoctorReport;
 import io.gq.core.doctor.Survey;
 import io.gq.core.security.SecurityAdminService;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,7 +21,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Check the cluster and explain how to fix each problem.",
-            "Checks addresses, quorum, replicas, racks, disks, tiered storage, clocks, CPU, file limits, versions, settings and security."
+            "Checks addresses, quorum, replicas, racks, disks, tiered storage, workers for jobs, clocks, CPU, file limits, versions, settings and security."
                     + " It changes nothing, and also works without a quorum. Exits with 10 if it finds an error."
         })
 @CommandHelp(
@@ -37,7 +38,9 @@ public final class DoctorCommand extends ClientCommand {
 
     @Override
     protected int run(GqClient client, Duration limit) {
-        Survey survey = ClientSurvey.collect(client.admin().within(limit), common.bootstrapAddresses());
+        Survey brokers = ClientSurvey.collect(client.admin().within(limit), common.bootstrapAddresses());
+        Survey survey = brokers.withUnmatchedJobs(
+                brokers.hasAllLeaders() ? ClientSurvey.unmatchedJobs(client.queues().within(limit)) : Optional.empty());
         DoctorOutput output = new DoctorOutput(DoctorReport.of(survey, () -> {
             SecurityStatus status = client.security().within(limit).status();
             return new SecurityAdminService.Status(status.mode(), status.configuredMode(), status.exposedListeners());

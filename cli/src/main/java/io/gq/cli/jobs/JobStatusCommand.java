@@ -8,11 +8,14 @@ import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
+import io.gq.client.GqException;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobStatus;
 import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
+import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.queue.UnmatchedJobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Show job counts by state, or the details of jobs.",
+            "Without ids, it also names pending jobs that match no worker.",
             "With ids, shows the state, type, times, payload, attempts and result of every job that has one of them."
         })
 @CommandHelp(examples = {"gq jobs status", "gq jobs status invoice-7 --key customer-42"})
@@ -80,6 +84,7 @@ final class JobStatusCommand extends ClientCommand {
         long delayed = ClusterFeatures.has(client, limit, Feature.STORED_TABLES)
                 ? depth.delayed()
                 : client.schedules().within(limit).next(queue.topic(), 1).waiting();
+        List<UnmatchedJobs> unmatched = depth.ready() == 0 ? List.of() : unmatched(client, limit, queue.name());
         JsonObject json = JsonObject.of("queue", queue.name())
                 .with("pending", depth.ready())
                 .with("in_flight", depth.leased())
@@ -89,7 +94,8 @@ final class JobStatusCommand extends ClientCommand {
                 .with("dead_letters", depth.deadLetters())
                 .with("delayed", delayed)
                 .with("cancelled", depth.cancelled())
-                .with("paused", queue.paused());
+                .with("paused", queue.paused())
+                .with("unmatched", unmatched.stream().map(JobStatusCommand::json).toList());
         Table table = new Table(
                 "PENDING", "IN FLIGHT", "WAITING TO RETRY", "COMPLETED", "DEAD LETTERS", "DELAYED", "CANCELLED");
         table.row(
@@ -101,8 +107,28 @@ final class JobStatusCommand extends ClientCommand {
                 delayed,
                 depth.cancelled());
         reply(json, table.text());
+        unmatched.forEach(group -> common.remark(terminal, JobText.oneLine(group.describe() + ".")));
         if (queue.paused()) {
             common.remark(terminal, "The queue is paused. Resume it with: gq-admin resume-queue " + queue.name());
         }
+    }
+
+    /** The counts are still useful if the brokers are too old, or the caller only owns the queue. */
+    private static List<UnmatchedJobs> unmatched(GqClient client, Duration limit, String queue) {
+        try {
+            return client.queues().within(limit).unmatchedJobs(queue);
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNSUPPORTED_VERSION && e.code() != ErrorCode.UNAUTHORIZED) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    private static JsonObject json(UnmatchedJobs group) {
+        return JsonObject.of("type", group.type())
+                .with("tags", group.tags())
+                .with("jobs", group.jobs())
+                .with("at_least", group.atLeast());
     }
 }

@@ -10,6 +10,7 @@ import io.gq.client.internal.Pages;
 import io.gq.client.internal.QueueCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.JobTopics;
+import io.gq.core.queue.UnmatchedJobs;
 import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.CreateQueueRequest;
 import io.gq.proto.v1.DeleteQueueRequest;
@@ -213,6 +214,30 @@ public final class Queues {
                             List.copyOf((last == null ? workers : workers.headMap(last, true)).values()), last);
                 })
                 .stream().toList();
+    }
+
+    /**
+     * Returns the pending jobs that none of a queue's workers accepts, the largest group first. The list is empty with brokers before
+     * 0.5.0, and while it is unknown what one of the workers accepts, as after a change of leader.
+     */
+    public List<UnmatchedJobs> unmatchedJobs(String name) {
+        List<UnmatchedJobs> parts = leaders(describe(name))
+                .all(
+                        QueuesGrpc.getWorkersMethod(),
+                        QueueWorkersRequest.newBuilder().setQueue(name).setMax(1).build(),
+                        QueueWorkersResponse::getPartitionsList)
+                .stream()
+                .flatMap(response -> response.getUnmatchedList().stream())
+                .map(one -> new UnmatchedJobs(one.getType(), one.getTagsList(), one.getJobs(), one.getAtLeast()))
+                .toList();
+        List<WorkerDescription> workers = parts.isEmpty() ? List.of() : workers(name);
+        return workers.stream().anyMatch(worker -> worker.sinceLastRequest().isEmpty())
+                ? List.of()
+                : UnmatchedJobs.merge(
+                        parts,
+                        workers.stream()
+                                .map(worker -> new UnmatchedJobs.Abilities(worker.tags(), worker.types()))
+                                .toList());
     }
 
     /** Returns true if all of these queues are {@linkplain QueueDepth#drained() drained}. */

@@ -75,6 +75,11 @@ record ConsumersResource(Cluster cluster, Membership membership, Logs logs, Reco
         }
         return new GroupPoll(this, request, member, query)
                 .run()
+                .whenComplete((found, failure) -> {
+                    if (found != null) {
+                        cluster.backend().consumedBytes().accept(bytes(found.items()));
+                    }
+                })
                 .thenApply(found -> new Polled(
                         found.items(),
                         Base64.getUrlEncoder().withoutPadding().encodeToString(Json.write(found.member())),
@@ -82,6 +87,14 @@ record ConsumersResource(Cluster cluster, Membership membership, Logs logs, Reco
                         found.partitions(),
                         found.undecodableBatches(),
                         found.readErrors()));
+    }
+
+    private static long bytes(List<GroupPoll.Item> items) {
+        return items.stream().mapToLong(item -> size(item.key()) + size(item.value())).sum();
+    }
+
+    private static long size(@Nullable Bytes bytes) {
+        return bytes == null ? 0 : bytes.size();
     }
 
     private CompletableFuture<?> leave(Request request) {

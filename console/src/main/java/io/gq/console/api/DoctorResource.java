@@ -13,6 +13,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.doctor.DoctorReport;
 import io.gq.core.doctor.Inspection;
 import io.gq.core.doctor.Survey;
+import io.gq.core.queue.UnmatchedJobs;
 import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.ClusterDescription;
 import io.gq.core.service.ConfigService;
@@ -37,10 +38,12 @@ final class DoctorResource {
     private record Report(String status, List<CheckView> checks) {}
 
     private final Cluster cluster;
+    private final WorkersResource workers;
     private final Call<Void, MaintenanceService.Inspected> inspect;
 
-    DoctorResource(Cluster cluster) {
+    DoctorResource(Cluster cluster, WorkersResource workers) {
         this.cluster = cluster;
+        this.workers = workers;
         inspect = cluster.defineRead(
                 "broker.inspect",
                 Void.class,
@@ -52,6 +55,7 @@ final class DoctorResource {
         routes.get(
                 "/doctor",
                 request -> survey(request.principal())
+                        .thenCompose(survey -> unmatchedJobs(request.principal(), survey).thenApply(survey::withUnmatchedJobs))
                         .thenApply(survey -> view(DoctorReport.of(
                                 survey,
                                 () -> cluster.backend().security().admin().status(request.principal())))));
@@ -85,6 +89,26 @@ final class DoctorResource {
                                 .filter(broker -> broker.diskFull() && !reports.containsKey(address(broker)))
                                 .map(broker -> broker.node().value())
                                 .collect(Collectors.toSet())));
+    }
+
+    private CompletableFuture<Optional<Map<String, List<UnmatchedJobs>>>> unmatchedJobs(Principal principal, Survey survey) {
+        if (!survey.hasAllLeaders()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        Map<String, List<UnmatchedJobs>> byQueue = new ConcurrentSkipListMap<>();
+        return Async.attempt(() -> Async.map(
+                        cluster.local().queues().list(principal).stream()
+                                .filter(queue -> queue.policy().jobs())
+                                .toList(),
+                        queue -> workers.unmatched(principal, queue).handle((groups, failure) -> {
+                            if (failure == null) {
+                                byQueue.put(queue.name(), groups);
+                            } else {
+                                Failures.tolerate(failure, ErrorCode.UNKNOWN_QUEUE);
+                            }
+                            return queue;
+                        })))
+                .handle((done, failure) -> failure == null ? Optional.of(byQueue) : Optional.empty());
     }
 
     private CompletableFuture<Inspection> inspect(Principal principal, NodeId node) {

@@ -8,17 +8,36 @@ import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.activity.FlowSample;
+import io.gq.core.activity.QueueWork;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Adds up the brokers' recent rates and backlogs of one topic, queue, group or route. */
 final class FlowsResource {
 
     private record Query(FlowSample.Subject subject, String name) {}
 
-    private record Sample(long timeMs, double inPerS, double outPerS, long backlog) {}
+    private record Sample(long timeMs, double inPerS, double outPerS, long backlog, @Nullable Double deadPerS, @Nullable Double waitMs, @Nullable Double durationMs) {
+
+        static Sample of(FlowSample sum, FlowSample.Subject subject) {
+            QueueWork work = sum.work();
+            return new Sample(
+                    sum.timeMs(),
+                    sum.inPerS(),
+                    sum.outPerS(),
+                    sum.backlog(),
+                    subject == FlowSample.Subject.QUEUE ? Double.valueOf(work.dead()) : null,
+                    mean(work.waitedMs(), work.started()),
+                    mean(work.workedMs(), work.completed()));
+        }
+
+        private static @Nullable Double mean(double total, double records) {
+            return records > 0 ? Double.valueOf(total / records) : null;
+        }
+    }
 
     private record Flow(long intervalMs, List<Sample> samples, List<Integer> unavailableBrokers) {}
 
@@ -67,7 +86,7 @@ final class FlowsResource {
                             FlowSample.INTERVAL.toMillis(),
                             sums.values().stream()
                                     .filter(FlowSample::complete)
-                                    .map(sum -> new Sample(sum.timeMs(), sum.inPerS(), sum.outPerS(), sum.backlog()))
+                                    .map(sum -> Sample.of(sum, subject))
                                     .toList(),
                             gathered.unavailable());
                 });

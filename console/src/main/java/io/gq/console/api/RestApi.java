@@ -70,7 +70,8 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         new TransactionsResource(cluster, coordinators).register(routes);
         queues.register(routes);
         new RoutesResource(cluster).register(routes);
-        new WorkersResource(cluster).register(routes);
+        WorkersResource workers = new WorkersResource(cluster);
+        workers.register(routes);
         new DeadLettersResource(cluster).register(routes);
         new BulkResource(cluster, logs, changes, operations).register(routes);
         new ScheduleLists(cluster).register(routes);
@@ -85,7 +86,7 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         new IssuersResource(cluster).register(routes);
         new LimitsResource(cluster).register(routes);
         new ActivityResource(cluster).register(routes);
-        new DoctorResource(cluster).register(routes);
+        new DoctorResource(cluster, workers).register(routes);
         new MaintenanceResource(cluster, operations).register(routes);
         routes.wrap(
                 new MetadataCheck(

@@ -5,6 +5,7 @@ import io.gq.console.cluster.Call;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
+import io.gq.core.queue.UnmatchedJobs;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the workers of a queue, merging what each leader knows of them. */
@@ -46,7 +48,9 @@ final class WorkersResource {
 
     private record Query(String queue, String after, int limit) {}
 
-    private record Found(List<Worker> workers, List<Integer> partitions, boolean more) {}
+    private record Found(List<Worker> workers, List<Integer> partitions, boolean more, @Nullable List<UnmatchedJobs> unmatched) {}
+
+    private record Unmatched(String type, List<String> tags, long jobs, boolean atLeast, String summary) {}
 
     private final Cluster cluster;
     private final Call<Query, Found> workers;
@@ -58,6 +62,35 @@ final class WorkersResource {
 
     void register(Routes routes) {
         routes.get("/queues/{queue}/workers", this::list, "limit", "after");
+        routes.get("/queues/{queue}/unmatched", request -> unmatched(
+                        request.principal(), cluster.queue(request.principal(), request.path("queue")))
+                .thenApply(groups -> Page.of(groups.stream()
+                        .map(one -> new Unmatched(one.type(), one.tags(), one.jobs(), one.atLeast(), one.describe()))
+                        .toList())));
+    }
+
+    /** Reports nothing while it is unknown what one of the workers accepts, as after a change of leader. */
+    CompletableFuture<List<UnmatchedJobs>> unmatched(Principal principal, QueueService.Queue queue) {
+        return cluster.gather(principal, workers, new Query(queue.name(), "", QueueService.PAGE_MAX))
+                .thenApply(gathered -> {
+                    Collection<Found> parts = gathered.results().values();
+                    Collection<Worker> all = merged(parts).values();
+                    return all.stream().anyMatch(worker -> worker.idleMs() == null)
+                            ? List.of()
+                            : UnmatchedJobs.merge(
+                                    parts.stream()
+                                            .flatMap(part -> Stream.ofNullable(part.unmatched()).flatMap(List::stream))
+                                            .toList(),
+                                    all.stream()
+                                            .map(worker -> new UnmatchedJobs.Abilities(worker.tags(), worker.types()))
+                                            .toList());
+                });
+    }
+
+    private static Map<String, Worker> merged(Collection<Found> parts) {
+        Map<String, Worker> merged = new TreeMap<>();
+        parts.forEach(part -> part.workers().forEach(worker -> merged.merge(worker.name(), worker, Worker::merge)));
+        return merged;
     }
 
     private CompletableFuture<?> list(Request request) {
@@ -68,11 +101,8 @@ final class WorkersResource {
                         new Query(queue.name(), request.query("after", ""), request.limit()))
                 .thenApply(gathered -> {
                     Collection<Found> parts = gathered.results().values();
-                    Map<String, Worker> merged = new TreeMap<>();
-                    parts.forEach(part ->
-                            part.workers().forEach(worker -> merged.merge(worker.name(), worker, Worker::merge)));
                     return Page.first(
-                                    merged.values().stream(),
+                                    merged(parts).values().stream(),
                                     request.limit(),
                                     parts.stream().anyMatch(Found::more),
                                     Worker::name)
@@ -86,6 +116,6 @@ final class WorkersResource {
                 .queues()
                 .workers(principal, query.queue(), query.after(), query.limit())
                 .thenApply(page ->
-                        new Found(page.workers().stream().map(Worker::of).toList(), page.partitions(), page.more()));
+                        new Found(page.workers().stream().map(Worker::of).toList(), page.partitions(), page.more(), page.unmatched()));
     }
 }

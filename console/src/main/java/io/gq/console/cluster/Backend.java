@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -19,6 +20,7 @@ import java.util.random.RandomGenerator;
  * What the REST API needs from its broker. All services authorize their callers.
  *
  * @param producedBytes counts a batch that was written over HTTP
+ * @param consumedBytes counts the records that a group has read over HTTP
  * @param headerCheck throws what a leader would reject the broker headers of a batch with
  * @param workers a bounded pool
  * @param rounds runs a short step in the calling event loop's round
@@ -32,6 +34,7 @@ public record Backend(
         MaintenanceService maintenance,
         ConfigService config,
         IntConsumer producedBytes,
+        LongConsumer consumedBytes,
         Consumer<ByteBuffer> headerCheck,
         Peers peers,
         Executor workers,

@@ -26,7 +26,7 @@ class ContractTest {
 
     /** Defining routes and calls uses no service. */
     private final Backend none =
-            new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+            new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     private final RestApi api = RestApi.create(none, none);
 

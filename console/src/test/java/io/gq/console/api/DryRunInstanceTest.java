@@ -102,6 +102,7 @@ class DryRunInstanceTest {
                 careless,
                 null,
                 null,
+                null,
                 new OtherBroker(),
                 Runnable::run,
                 Runnable::run,

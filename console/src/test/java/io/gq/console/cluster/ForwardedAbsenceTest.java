@@ -65,6 +65,7 @@ final class ForwardedAbsenceTest {
                 null,
                 null,
                 null,
+                null,
                 Runnable::run,
                 Runnable::run,
                 null,

@@ -24,6 +24,7 @@ public record DoctorReport(List<Check> checks) {
                 new Check("racks", RackCheck.racks(survey)),
                 new Check("disks", MachineChecks.disks(survey)),
                 new Check("tiering", TieringCheck.tiering(survey)),
+                new Check("jobs", JobCheck.jobs(survey)),
                 new Check("clocks", MachineChecks.clocks(survey)),
                 new Check("cpu", MachineChecks.cpu(survey)),
                 new Check("files", MachineChecks.files(survey)),

@@ -3,6 +3,7 @@ package io.gq.core.doctor;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.queue.UnmatchedJobs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
  * @param failures the addresses that returned no report
  * @param settings by broker
  * @param fullDisks brokers without a report whose disks are known to be full
+ * @param unmatchedJobs by job queue
  */
 public record Survey(
         String observer,
@@ -27,9 +29,32 @@ public record Survey(
         Map<String, Inspection> reports,
         Map<String, BrokerException> failures,
         Map<Integer, List<Setting>> settings,
-        Set<Integer> fullDisks) {
+        Set<Integer> fullDisks,
+        Optional<Map<String, List<UnmatchedJobs>>> unmatchedJobs) {
 
     static final String RUN_AGAIN = "Run doctor again when all brokers respond.";
+
+    /** Describes a cluster without job queues. */
+    public Survey(
+            String observer,
+            Optional<Cluster> cluster,
+            Optional<List<Partition>> partitions,
+            Map<String, Inspection> reports,
+            Map<String, BrokerException> failures,
+            Map<Integer, List<Setting>> settings,
+            Set<Integer> fullDisks) {
+        this(observer, cluster, partitions, reports, failures, settings, fullDisks, Optional.of(Map.of()));
+    }
+
+    public Survey withUnmatchedJobs(Optional<Map<String, List<UnmatchedJobs>>> byQueue) {
+        return new Survey(observer, cluster, partitions, reports, failures, settings, fullDisks, byQueue);
+    }
+
+    /** Whether requests to the leaders of queues would succeed without waiting for an election. */
+    public boolean hasAllLeaders() {
+        return cluster.filter(known -> known.controller() != 0 && known.offlinePartitions() == 0)
+                .isPresent();
+    }
 
     /**
      * @param controller 0 if it has no leader

@@ -11,6 +11,7 @@ import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.UnmatchedJobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -172,8 +173,17 @@ public interface QueueService {
             Set<String> tags,
             Set<String> types) {}
 
-    /** @param partitions the partitions that this broker leads */
-    record WorkerPage(List<Worker> workers, List<Integer> partitions, boolean more) {}
+    /**
+     * @param partitions the partitions that this broker leads
+     * @param unmatched on the first page, the jobs in those partitions that no worker of this broker accepts. A busy worker may be
+     *     known only to another broker
+     */
+    record WorkerPage(List<Worker> workers, List<Integer> partitions, boolean more, List<UnmatchedJobs> unmatched) {
+
+        public WorkerPage(List<Worker> workers, List<Integer> partitions, boolean more) {
+            this(workers, partitions, more, List.of());
+        }
+    }
 
     /** The workers whose names sort after {@code after}, in that order. */
     CompletableFuture<WorkerPage> workers(Principal principal, String queue, String after, int max);

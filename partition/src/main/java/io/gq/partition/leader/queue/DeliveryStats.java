@@ -1,5 +1,6 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.core.activity.QueueWork;
 import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
 import java.util.List;
@@ -14,9 +15,20 @@ final class DeliveryStats {
 
     private final NavigableMap<Long, Long> grantedMs = new TreeMap<>();
 
+    private volatile QueueWork work = QueueWork.NONE;
+
+    /** For any thread. */
+    QueueWork work() {
+        return work;
+    }
+
     /** Returns how many records the entry leased. */
-    long report(List<QueueStep> steps, QueueResult result, long nowMs, QueueEvents events) {
+    long report(EntryDraft draft, QueueResult result, QueueEvents events) {
+        List<QueueStep> steps = draft.steps();
+        long nowMs = draft.nowMs;
         long dispatched = 0;
+        long timed = 0;
+        long workedMs = 0;
         for (int i = 0; i < steps.size(); i++) {
             QueueStep step = steps.get(i);
             long records = step instanceof QueueStep.Ranged ranged ? result.accepted(i, ranged) : 0;
@@ -28,6 +40,10 @@ final class DeliveryStats {
                 case ACKNOWLEDGE -> {
                     Long sinceMs = grantedMs.get(((QueueStep.Acknowledge) step).token());
                     events.completed(records, sinceMs == null ? -1 : (nowMs - sinceMs) * 1_000_000);
+                    if (sinceMs != null) {
+                        timed += records;
+                        workedMs += records * (nowMs - sinceMs);
+                    }
                 }
                 case RETRY -> events.retried(records);
                 case BURY, GIVE_UP -> events.dead(records);
@@ -40,6 +56,9 @@ final class DeliveryStats {
             if (grantedMs.size() > LEASES_MAX) {
                 grantedMs.pollFirstEntry();
             }
+        }
+        if (draft.started + timed > 0) {
+            work = work.plus(new QueueWork(0, (double) draft.started, draft.waitedMs, (double) timed, (double) workedMs));
         }
         return dispatched;
     }

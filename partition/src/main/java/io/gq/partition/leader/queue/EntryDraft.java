@@ -54,6 +54,11 @@ final class EntryDraft {
     /** How many more records the queue's limits allow this entry to lease. */
     long permits;
 
+    /** The records that it leases for their first attempt, and how long they have waited in total. */
+    long started;
+
+    double waitedMs;
+
     /** Run by {@link #finish}. */
     Runnable onDrafted = () -> {};
 

@@ -117,6 +117,9 @@ final class LeaseTask {
                 recordsLeft = 0; // the backlog must not overtake this record
             } else if (!delivery.isSuspect()) {
                 offer(OffsetRange.of(offset), true, delivery.attempts(), Leased.Isolation.NONE, batch);
+                if (delivery.attempts() == 0 && delivery.startedMs() == 0) {
+                    countWait(1, delivery.enqueuedMs(), batch);
+                }
             } else if (request.confirmsStart() || offers.isEmpty()) {
                 boolean last = options.isLastAttempt(delivery.attempts() + 1, queue.policy());
                 offer(
@@ -149,6 +152,7 @@ final class LeaseTask {
                         0,
                         Leased.Isolation.NONE,
                         to <= BatchCache.header(firstBatch).nextOffset() ? firstBatch : run.batches());
+                countWait(to - run.from(), 0, firstBatch);
             } else if (cancelled.containsKey(to)) {
                 // Entered rather than skipped: if replicas reject a cancellation in this draft, the record must not be
                 // lost.
@@ -156,6 +160,15 @@ final class LeaseTask {
             } else {
                 draft.add(new QueueStep.GiveUp(OffsetRange.of(to), TtlScanner.EXPIRED));
             }
+        }
+    }
+
+    /** @param enqueuedMs 0 if the queue has not stored it, in which case the producer's timestamp stands in */
+    private void countWait(long records, long enqueuedMs, ByteBuffer batch) {
+        long sinceMs = enqueuedMs > 0 ? enqueuedMs : BatchCache.header(batch).maxTimestamp();
+        if (sinceMs > 0 && draft.wallMs.isPresent()) {
+            draft.started += records;
+            draft.waitedMs += (double) records * Math.max(0, draft.wallMs.getAsLong() - sinceMs);
         }
     }
 

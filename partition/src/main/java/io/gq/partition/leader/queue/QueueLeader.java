@@ -3,12 +3,14 @@ package io.gq.partition.leader.queue;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueId;
+import io.gq.core.activity.QueueWork;
 import io.gq.core.backup.PauseGate;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.UnmatchedJobs;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.service.ByteBudget;
@@ -30,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -308,6 +311,16 @@ public final class QueueLeader implements QueueReader {
         return new JobLookup(context(), logTimeMs(), outside.clock().millis());
     }
 
+    @Override
+    public List<UnmatchedJobs> unmatched(Collection<UnmatchedJobs.Abilities> workers, int rowsMax) {
+        return policy.jobs() ? UnmatchedSearch.run(context(), workers, rowsMax) : List.of();
+    }
+
+    /** The waiting times and durations of this term. */
+    public QueueWork work() {
+        return stats.work();
+    }
+
     public JobBatchLedger batches() {
         return batches;
     }
@@ -580,6 +593,6 @@ public final class QueueLeader implements QueueReader {
         if (throttle instanceof SharedThrottle shared) {
             observeLoad(shared);
         }
-        throttle.dispatched(draft.nowMs, stats.report(draft.steps(), result, draft.nowMs, events));
+        throttle.dispatched(draft.nowMs, stats.report(draft, result, events));
     }
 }

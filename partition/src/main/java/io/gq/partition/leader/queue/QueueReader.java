@@ -1,7 +1,10 @@
 package io.gq.partition.leader.queue;
 
 import io.gq.core.queue.QueueDepth;
+import io.gq.core.queue.UnmatchedJobs;
 import io.gq.partition.leader.LeaderContext;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The part of a {@link QueueLeader} that logs nothing. */
@@ -11,6 +14,9 @@ public interface QueueReader {
     CompletableFuture<Void> confirm();
 
     JobLookup jobs();
+
+    /** Returns the ready jobs that none of the workers accepts, reading about {@code rowsMax} rows at most. May read the disk. */
+    List<UnmatchedJobs> unmatched(Collection<UnmatchedJobs.Abilities> workers, int rowsMax);
 
     /** All zero if the queue is not open. */
     QueueDepth depth();

@@ -171,6 +171,11 @@ final class QueueState implements QueueView {
     }
 
     @Override
+    public int countReady(Category category, int max) {
+        return transitions.ready().size(category, max);
+    }
+
+    @Override
     public long readyOfKey(long key) {
         return transitions.lanes().waiting(key);
     }

@@ -70,6 +70,9 @@ public interface QueueView {
     @Nullable
     Category forEachCategory(CategoryFilter filter, @Nullable Category from, int max, Consumer<Category.Head> visitor);
 
+    /** Counts up to {@code max} records of a category that can be leased now. */
+    int countReady(Category category, int max);
+
     /** The number of ready records of a key with limits. */
     long readyOfKey(long key);
 

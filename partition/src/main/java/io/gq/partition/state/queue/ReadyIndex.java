@@ -68,6 +68,10 @@ record ReadyIndex(Rows rows, QueueKeys keys, QueueHead head) {
         return row == null ? null : headAt(category, row.key());
     }
 
+    int size(Category category, int max) {
+        return rows.scan(category.encode(new Encoder(keys.ready)).toArray(), max).size();
+    }
+
     private static Category.Head headAt(Category category, byte[] key) {
         return new Category.Head(category, Category.priority(key), Decoder.lastI64(key));
     }

@@ -72,7 +72,7 @@ record HttpDoor(Vault vault, int node) implements Door {
     public List<Call> calls() {
         // Defining the routes uses no service.
         Backend none =
-                new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+                new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
         Routes routes = RestApi.create(none, none).routes();
         return routes.all().stream()
                 .map(route -> new Call(name(route), "", token -> send(route, token)))

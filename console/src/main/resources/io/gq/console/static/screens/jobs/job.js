@@ -11,6 +11,7 @@ import { html } from '../../vendor/vendor.js';
 import { jobButtons } from './actions.js';
 import { batchLink } from './links.js';
 import { jobBadge, jobDuration } from './states.js';
+import { Unmatched } from './unmatched.js';
 
 /** @param {Tone} tone @param {string} title @param {View} [detail] @param {View} [content] */
 const step = (tone, title, detail, content) =>
@@ -90,6 +91,7 @@ export function jobScreen(queue, id) {
       actions: data && [Copy({ label: 'Copy link', text: location.href }), jobButtons(queue, data)],
     }),
     loaded(resource, (job) => [
+      job.state === 'pending' && Unmatched({ queue, job }),
       card(
         facts({
           Type: job.type || NONE,

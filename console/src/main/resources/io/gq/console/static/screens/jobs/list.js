@@ -14,6 +14,7 @@ import { queueBadge } from '../queues/list.js';
 import { enqueueJob } from './enqueue.js';
 import { JOB_STATES, stateTabs } from './states.js';
 import { JobTable } from './table.js';
+import { Unmatched } from './unmatched.js';
 
 export function jobQueuesScreen() {
   const { q, after } = route.value.query;
@@ -64,6 +65,7 @@ export function jobsScreen(queue) {
       ],
     }),
     loaded(resource, ({ depth }) => [
+      Unmatched({ queue }),
       Flow({ kind: 'queue', name: queue, folded: true }),
       tabs('state', stateTabs(depth), { q, key, batch, order }),
       JobTable({ queue }),

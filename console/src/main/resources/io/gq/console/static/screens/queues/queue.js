@@ -10,6 +10,7 @@ import { facts, Heading, panel, stats, tabs } from '../../ui/layout.js';
 import { empty, incomplete, loaded } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
 import { component } from '../../vendor/vendor.js';
+import { Unmatched } from '../jobs/unmatched.js';
 import { deleteQueue, pauseButton } from './actions.js';
 import { alterQueue } from './alter.js';
 import { bulkChange } from './bulk.js';
@@ -109,6 +110,7 @@ export function queueScreen(name) {
       incomplete('partitions', queue.unavailable_partitions),
       queueStats(queue),
       backfill(queue),
+      queue.jobs && Unmatched({ queue: name }),
       Flow({ kind: 'queue', name, folded: route.value.query.tab === 'dead' }),
       tabs('tab', [
         ['', 'Workers and settings'],

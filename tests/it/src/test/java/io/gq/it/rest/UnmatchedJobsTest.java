@@ -1,0 +1,67 @@
+package io.gq.it.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gq.cli.Tool;
+import io.gq.it.cluster.AdminTool;
+import io.gq.it.cluster.ClusterFixture;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The REST API, {@code gq jobs status} and doctor name the jobs that no worker accepts. */
+@Tag("cluster")
+@Timeout(120)
+class UnmatchedJobsTest {
+
+    private static void enqueue(Api api, int count, String fields) {
+        api.post(
+                200,
+                "/queues/jobs/enqueue",
+                IntStream.range(0, count)
+                        .mapToObj(i -> "{" + fields + "}")
+                        .collect(Collectors.joining(",", "{'items':[", "]}")));
+    }
+
+    private static void awaitUnmatched(Api api, String... summaries) {
+        Api.eventually(() -> assertThat(api.get("/queues/jobs/unmatched").get("items"))
+                .map(group -> group.get("summary").asText())
+                .containsExactly(summaries));
+    }
+
+    @Test
+    void shouldNameOnlyTheJobsThatNoWorkerAccepts() throws Exception {
+        try (ClusterFixture cluster = ClusterFixture.named("unmatched").nodes(3).start()) {
+            Api api = new Api(cluster.node(1));
+            api.send(201, "PUT", "/queues/jobs", "{'jobs':true,'partitions':6,'lease_ms':3600000}");
+            enqueue(api, 25, "'type':'reminder'");
+            enqueue(api, 30, "'type':'mail'");
+            enqueue(api, 1, "'type':'mail','tags':['gpu']");
+            String reminders = "25 jobs of type 'reminder' match no worker";
+            String tagged = "1 job of type 'mail' with the tag gpu matches no worker";
+            awaitUnmatched(api, "30 jobs of type 'mail' match no worker", reminders, tagged);
+
+            // This worker stays busy with one job, until only the broker that leased it still lists the worker.
+            api.post(200, "/queues/jobs/leases", "{'worker':'busy','types':['mail'],'wait_ms':30000}");
+            cluster.advance(Duration.ofSeconds(30));
+
+            awaitUnmatched(api, reminders, tagged);
+            AdminTool tool = new AdminTool(cluster);
+            Tool.Run status = tool.gq("jobs", "status");
+            for (String report : List.of(
+                    status.out() + status.err(),
+                    tool.run("doctor").out().replaceAll("\\s+", " "),
+                    api.get("/doctor").toString())) {
+                assertThat(report).contains(reminders, tagged).doesNotContain("jobs of type 'mail'");
+            }
+
+            api.post(200, "/queues/jobs/leases", "{'worker':'any','tags':['gpu'],'wait_ms':30000}");
+            awaitUnmatched(api);
+            assertThat(tool.gq("jobs", "status").err()).doesNotContain("no worker");
+        }
+    }
+}
