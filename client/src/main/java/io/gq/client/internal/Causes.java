@@ -37,6 +37,19 @@ public final class Causes {
         return head + text.substring(Character.isLowSurrogate(text.charAt(from)) ? from + 1 : from);
     }
 
+    /** Returns false if the text has an unpaired surrogate, which encoding it as UTF-8 would replace with a question mark. */
+    public static boolean isWellFormed(String text) {
+        int index = 0;
+        while (index < text.length()) {
+            int point = text.codePointAt(index);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+                return false;
+            }
+            index += Character.charCount(point);
+        }
+        return true;
+    }
+
     /** Keeps the start of a text without splitting a character. */
     public static String truncate(String text, int max) {
         return text.length() <= max

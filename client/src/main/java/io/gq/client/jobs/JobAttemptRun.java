@@ -55,7 +55,7 @@ final class JobAttemptRun {
         try {
             String result = handler.handle(job);
             if (end()) {
-                log.settling(job, consumer.acknowledge(record, result == null ? "" : result));
+                log.settling(job, consumer.complete(record, job.result(result)));
             }
         } catch (Exception | Error e) {
             if (end()) {

@@ -8,6 +8,9 @@ import io.gq.client.internal.Pages;
 import io.gq.client.internal.QueueCalls;
 import io.gq.client.queue.DeadLetter;
 import io.gq.core.ErrorCode;
+import io.gq.core.queue.JobFormat;
+import io.gq.core.queue.JobOptions;
+import io.gq.core.record.RecordHeader;
 import io.gq.proto.v1.JobInfo;
 import io.gq.proto.v1.JobsRequest;
 import io.gq.proto.v1.JobsResponse;
@@ -91,6 +94,21 @@ final class JobLookup {
                     .forEach((partition, offset) -> responses.add(page(request, partition, offset)));
         }
         return found;
+    }
+
+    /** Finds up to 1,000 ids in one partition. A null key matches at most 1,000 keys of each id. */
+    List<JobStatus> inPartition(int partition, Set<String> ids, @Nullable String key) {
+        JobsRequest.Builder request = JobsRequest.newBuilder().setQueue(queue).addAllIds(ids);
+        if (key != null) {
+            request.setKey(key);
+        }
+        return new Pages<JobStatus, Long>(0L, offset -> {
+                    JobsResponse response = page(request, partition, offset);
+                    return new Pages.Page<>(
+                            response.getJobsList().stream().map(JobLookup::status).toList(),
+                            response.getNextOffsetsMap().get(partition));
+                })
+                .stream().toList();
     }
 
     /** Finds the one job that an operation refers to. */
@@ -231,7 +249,18 @@ final class JobLookup {
                 time(job.getStartedMs()),
                 time(job.getEndedMs()),
                 job.getBatch(),
-                job.getAfterBatch());
+                job.getAfterBatch(),
+                job.getTextResult() ? JobFormat.TEXT : JobFormat.UNMARKED,
+                job.getDroppedReason(),
+                options(job));
+    }
+
+    private static JobOptions options(JobInfo job) {
+        return job.getHeadersCount() == 0
+                ? JobOptions.NONE
+                : JobOptions.of(job.getHeadersList().stream()
+                        .map(header -> new RecordHeader(header.getKey(), header.getValue().asReadOnlyByteBuffer()))
+                        .toList());
     }
 
     private static Optional<Instant> time(long epochMs) {

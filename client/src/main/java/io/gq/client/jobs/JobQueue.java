@@ -29,7 +29,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,7 @@ public final class JobQueue implements AutoCloseable {
     private final Duration timeout;
     private final QueueCalls calls;
     private final JobLookup lookup;
+    private final KnownTypes knownTypes;
     private @Nullable Producer producer; // guarded by this
     private volatile boolean replaceSupported;
     private volatile boolean batchesSupported;
@@ -67,6 +70,7 @@ public final class JobQueue implements AutoCloseable {
         this.timeout = timeout;
         this.calls = new QueueCalls(runtime);
         this.lookup = new JobLookup(runtime, name, timeout);
+        this.knownTypes = new KnownTypes(runtime.outside(), lookup);
     }
 
     /** Returns a view with a different request timeout. The default is 30 s. */
@@ -119,10 +123,11 @@ public final class JobQueue implements AutoCloseable {
      * Enqueues a job unless the queue already knows its key and id.
      *
      * @return a future that completes when the broker has acknowledged the job, or fails with a {@link GqException},
-     *     after which it is safe to submit the job again
+     *     after which it is safe to submit the job again. That is a {@link JobTypeConflictException} if the known job has
+     *     another type, which only a caller with permission to read the queue finds out
      */
     public CompletableFuture<EnqueueResult> submit(NewJob job) {
-        return send(record(job, false));
+        return send(job, false);
     }
 
     /**
@@ -133,7 +138,7 @@ public final class JobQueue implements AutoCloseable {
      */
     public CompletableFuture<EnqueueResult> replace(NewJob job) {
         requireReplace();
-        return send(record(job, true));
+        return send(job, true);
     }
 
     private void requireReplace() {
@@ -170,7 +175,7 @@ public final class JobQueue implements AutoCloseable {
     EnqueueResult seal(String batch, NewJob completion) {
         ProducerRecord record = completion.completionRecord(name, batch);
         requireBatches();
-        return Futures.join(send(record), "seal batch " + batch);
+        return Futures.join(send(record, written -> CompletableFuture.completedFuture(EnqueueResult.KNOWN)), "seal batch " + batch);
     }
 
     BatchCounts counts(String batch) {
@@ -180,20 +185,40 @@ public final class JobQueue implements AutoCloseable {
         return new BatchCounts(batch, counts.getOpen(), counts.getCompleted(), counts.getDead(), counts.getCancelled());
     }
 
-    private CompletableFuture<EnqueueResult> send(ProducerRecord record) {
+    private CompletableFuture<EnqueueResult> send(NewJob job, boolean replace) {
+        return send(record(job, replace), written -> knownTypes.check(job, written.topicPartition().partition()));
+    }
+
+    private CompletableFuture<EnqueueResult> send(
+            ProducerRecord record, Function<RecordMetadata, CompletableFuture<EnqueueResult>> ifKnown) {
         CompletableFuture<RecordMetadata> sent = producer().send(record);
-        return sent.thenApply(written -> ((SendFuture<RecordMetadata>) sent)
+        return sent.thenCompose(written -> ((SendFuture<RecordMetadata>) sent)
                 .known()
-                .map(known -> known ? EnqueueResult.KNOWN : EnqueueResult.NEW)
-                .orElse(EnqueueResult.UNREPORTED));
+                .map(known -> known ? ifKnown.apply(written) : CompletableFuture.completedFuture(EnqueueResult.NEW))
+                .orElseGet(() -> CompletableFuture.completedFuture(EnqueueResult.UNREPORTED)));
     }
 
     /**
      * Submits jobs and waits for their acknowledgements.
      *
+     * @throws JobTypeConflictException for the first job that is known with another type, after all others were enqueued
      * @throws GqException if any job failed; others may have been stored, and it is safe to submit all of them again
      */
     public EnqueueCounts submitAll(Collection<NewJob> jobs) {
+        AtomicReference<JobTypeConflictException> first = new AtomicReference<>();
+        EnqueueCounts counts = submitAll(jobs, conflict -> first.compareAndSet(null, conflict));
+        if (first.get() != null) {
+            throw first.get();
+        }
+        return counts;
+    }
+
+    /**
+     * Works like {@link #submitAll(Collection)}, but does not fail for jobs that are known with another type.
+     *
+     * @param conflicts receives those jobs in order, on the calling thread. They are not part of the returned counts
+     */
+    public EnqueueCounts submitAll(Collection<NewJob> jobs, Consumer<JobTypeConflictException> conflicts) {
         String operation = "enqueue in " + name;
         List<CompletableFuture<EnqueueResult>> results = new ArrayList<>();
         for (NewJob job : jobs) {
@@ -209,14 +234,18 @@ public final class JobQueue implements AutoCloseable {
         }
         EnqueueCounts counts = EnqueueCounts.NONE;
         for (CompletableFuture<EnqueueResult> result : results) {
-            counts = counts.plus(Futures.join(result, operation));
+            try {
+                counts = counts.plus(Futures.join(result, operation));
+            } catch (JobTypeConflictException e) {
+                conflicts.accept(e);
+            }
         }
         return counts;
     }
 
     /** Works like {@link #submit}, without reporting whether the job was new. */
     public CompletableFuture<Void> enqueue(NewJob job) {
-        return producer().send(record(job, false)).thenAccept(written -> {});
+        return submit(job).thenAccept(result -> {});
     }
 
     /** Works like {@link #submitAll}, without reporting how many jobs were new. */
@@ -441,7 +470,12 @@ public final class JobQueue implements AutoCloseable {
 
     /** Waits for outstanding acknowledgements and releases the producer. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        closeProducer();
+        knownTypes.await();
+    }
+
+    private synchronized void closeProducer() {
         if (producer != null) {
             producer.close();
             producer = null;

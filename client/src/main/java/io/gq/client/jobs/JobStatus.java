@@ -1,6 +1,9 @@
 package io.gq.client.jobs;
 
 import io.gq.client.queue.DeadLetter;
+import io.gq.core.queue.JobFormat;
+import io.gq.core.queue.JobOptions;
+import io.gq.core.queue.JobResult;
 import io.gq.core.queue.Settlement;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -25,6 +28,10 @@ import java.util.Optional;
  * @param started when it was last leased to a worker
  * @param batch the batch that counts the job, or empty
  * @param afterBatch the batch that a completion job still waits for, or empty. Its due time is then the end of the year 9999
+ * @param resultFormat TEXT if the result was sent as text, and otherwise UNMARKED. It needs feature level 5
+ * @param droppedReason why the result of a completed job is not stored, or empty. Below feature level 5, it is always the size
+ * @param options the payload's format, tags, headers, timeout, attempt limit, backoff and expiry. They come with the payload from brokers
+ *     of 0.5.0 or later, and are otherwise {@link JobOptions#NONE}
  */
 public record JobStatus(
         String id,
@@ -47,7 +54,10 @@ public record JobStatus(
         Optional<Instant> started,
         Optional<Instant> ended,
         String batch,
-        String afterBatch) {
+        String afterBatch,
+        JobFormat resultFormat,
+        String droppedReason,
+        JobOptions options) {
 
     /**
      * A finished attempt.
@@ -58,11 +68,45 @@ public record JobStatus(
 
     public JobStatus {
         history = List.copyOf(history);
+        if (droppedReason.isEmpty() && resultFormat == JobFormat.UNMARKED && result.equals(Settlement.RESULT_DROPPED)) {
+            droppedReason = JobResult.TOO_LARGE; // a broker before 0.5.0 reports only the notice
+        }
     }
 
-    /** Returns true if the job completed with a result of more than 64 KB. {@link #result} then holds only a notice. */
+    /** Returns true if the job completed, but its result is not stored. {@link #result} then holds only a notice. */
     public boolean resultDropped() {
-        return result.equals(Settlement.RESULT_DROPPED);
+        return !droppedReason.isEmpty();
+    }
+
+    /** Returns the format of the payload, or UNMARKED if the status has no {@link #options}. */
+    public JobFormat format() {
+        return options.format();
+    }
+
+    /** Creates the status of a job without options, whose result is unmarked. */
+    public JobStatus(
+            String id,
+            JobState state,
+            int partition,
+            long offset,
+            int attempts,
+            String worker,
+            Optional<Instant> due,
+            List<Attempt> history,
+            String result,
+            String progress,
+            String key,
+            String type,
+            int priority,
+            Optional<Instant> retryAt,
+            Optional<ByteBuffer> payload,
+            Optional<DeadLetter.Id> letter,
+            Optional<Instant> enqueued,
+            Optional<Instant> started,
+            Optional<Instant> ended,
+            String batch,
+            String afterBatch) {
+        this(id, state, partition, offset, attempts, worker, due, history, result, progress, key, type, priority, retryAt, payload, letter, enqueued, started, ended, batch, afterBatch, JobFormat.UNMARKED, "", JobOptions.NONE);
     }
 
     /** Creates the status of a job without times or a batch. */

@@ -1,9 +1,11 @@
 package io.gq.client.jobs;
 
+import io.gq.client.internal.Causes;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.Tags;
 import io.gq.core.queue.JobEncoding;
 import io.gq.core.queue.JobExtras;
+import io.gq.core.queue.JobFormat;
 import io.gq.core.record.BatchHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * @param runAt the time before which the job does not start; excludes a delay
  * @param headers the application's own, whose names must not start with {@code gq-}
  * @param batch the {@linkplain JobBatch batch} that counts the job; empty for none
+ * @param format what the payload is, so that libraries in other languages decode it as it was sent
+ * @param backoff the delay after each failure, of which the last one repeats; empty for the queue's
+ * @param timeToLive how long after its due time the job may still start; zero for no limit
  */
 public record NewJob(
         String id,
@@ -44,14 +50,35 @@ public record NewJob(
         List<String> tags,
         Optional<Instant> runAt,
         Map<String, String> headers,
-        String batch) {
+        String batch,
+        JobFormat format,
+        List<Duration> backoff,
+        Duration timeToLive) {
 
     public NewJob {
         tags = Tags.in(Tags.text(tags));
-        JobExtras extras = extras(runAt, headers, batch, "");
+        JobExtras extras = new JobExtras(epochMs(runAt), headers, batch, "", format, backoff, timeToLive);
         headers = extras.headers();
+        backoff = extras.backoff();
         var unused = new JobEncoding(id, key, type, timeout, delay, priority, attemptsMax, tags, false, extras)
                 .validated("attempts");
+    }
+
+    /** Creates an unmarked job with the queue's backoff and no expiry. */
+    public NewJob(
+            String id,
+            ByteBuffer payload,
+            String type,
+            @Nullable String key,
+            Duration timeout,
+            Duration delay,
+            int priority,
+            OptionalInt attemptsMax,
+            List<String> tags,
+            Optional<Instant> runAt,
+            Map<String, String> headers,
+            String batch) {
+        this(id, payload, type, key, timeout, delay, priority, attemptsMax, tags, runAt, headers, batch, JobFormat.UNMARKED, List.of(), Duration.ZERO);
     }
 
     /** Creates a job without a run time, headers or a batch. */
@@ -68,15 +95,11 @@ public record NewJob(
         this(id, payload, type, key, timeout, delay, priority, attemptsMax, tags, Optional.empty(), Map.of(), "");
     }
 
-    private static JobExtras extras(
-            Optional<Instant> runAt, Map<String, String> headers, String batch, String awaited) {
-        return new JobExtras(
-                runAt.map(time -> OptionalLong.of(time.toEpochMilli())).orElse(OptionalLong.empty()),
-                headers,
-                batch,
-                awaited);
+    private static OptionalLong epochMs(Optional<Instant> time) {
+        return time.map(present -> OptionalLong.of(present.toEpochMilli())).orElse(OptionalLong.empty());
     }
 
+    /** Creates a job with an unmarked payload, which other libraries decode as JSON if it parses, and else as text or bytes. */
     public static NewJob of(String id, byte[] payload) {
         return new NewJob(
                 id,
@@ -90,68 +113,125 @@ public record NewJob(
                 List.of());
     }
 
+    /** Creates a job whose payload arrives as bytes in every language, even if they are valid UTF-8. */
+    public static NewJob ofBytes(String id, byte[] payload) {
+        return of(id, payload).format(JobFormat.BYTES);
+    }
+
+    /**
+     * Creates a job whose payload arrives as a string in every language. A text that starts like a JSON object or array stays
+     * unmarked, unless you call {@link #format(JobFormat)}.
+     *
+     * @throws IllegalArgumentException if the text has an unpaired surrogate, which UTF-8 cannot represent
+     */
     public static NewJob ofText(String id, String payload) {
-        return of(id, payload.getBytes(StandardCharsets.UTF_8));
+        return of(id, utf8(payload)).format(JobFormat.ofText(payload));
+    }
+
+    /** Creates a job from JSON source, which other libraries parse. They fail the job if it is not valid. */
+    public static NewJob ofJson(String id, String json) {
+        return of(id, utf8(json)).format(JobFormat.JSON);
+    }
+
+    private static byte[] utf8(String text) {
+        if (!Causes.isWellFormed(text)) {
+            throw new IllegalArgumentException("The payload has an unpaired surrogate, which UTF-8 cannot represent.");
+        }
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    public NewJob id(String text) {
+        return copy(draft -> draft.id = text);
     }
 
     public NewJob type(String name) {
-        return new NewJob(id, payload, name, key, timeout, delay, priority, attemptsMax, tags, runAt, headers, batch);
+        return copy(draft -> draft.type = name);
     }
 
     public NewJob key(String text) {
-        return new NewJob(id, payload, type, text, timeout, delay, priority, attemptsMax, tags, runAt, headers, batch);
+        return copy(draft -> draft.key = text);
     }
 
     public NewJob timeout(Duration time) {
-        return new NewJob(id, payload, type, key, time, delay, priority, attemptsMax, tags, runAt, headers, batch);
+        return copy(draft -> draft.timeout = time);
     }
 
     public NewJob delay(Duration time) {
-        return new NewJob(id, payload, type, key, timeout, time, priority, attemptsMax, tags, runAt, headers, batch);
+        return copy(draft -> draft.delay = time);
     }
 
     public NewJob priority(int level) {
-        return new NewJob(id, payload, type, key, timeout, delay, level, attemptsMax, tags, runAt, headers, batch);
+        return copy(draft -> draft.priority = level);
     }
 
     public NewJob attemptsMax(int attempts) {
-        return new NewJob(
-                id,
-                payload,
-                type,
-                key,
-                timeout,
-                delay,
-                priority,
-                OptionalInt.of(attempts),
-                tags,
-                runAt,
-                headers,
-                batch);
+        return copy(draft -> draft.attemptsMax = OptionalInt.of(attempts));
     }
 
     /** Returns a copy that only workers with all of these tags receive. */
     public NewJob tags(String... names) {
-        return new NewJob(
-                id, payload, type, key, timeout, delay, priority, attemptsMax, List.of(names), runAt, headers, batch);
+        return copy(draft -> draft.tags = List.of(names));
     }
 
     /** Returns a copy that does not start before a time, which may be at most a year ahead. */
     public NewJob runAt(Instant time) {
-        return new NewJob(
-                id, payload, type, key, timeout, delay, priority, attemptsMax, tags, Optional.of(time), headers, batch);
+        return copy(draft -> draft.runAt = Optional.of(time));
     }
 
     /** Returns a copy with one more header, which its handler can read. */
     public NewJob header(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);
-        return new NewJob(id, payload, type, key, timeout, delay, priority, attemptsMax, tags, runAt, more, batch);
+        return copy(draft -> draft.headers = more);
     }
 
     /** Returns a copy that belongs to a {@linkplain JobBatch batch}. Needs feature level 4. */
     public NewJob batch(String name) {
-        return new NewJob(id, payload, type, key, timeout, delay, priority, attemptsMax, tags, runAt, headers, name);
+        return copy(draft -> draft.batch = name);
+    }
+
+    /** Returns a copy with another mark. The payload's bytes do not change. */
+    public NewJob format(JobFormat mark) {
+        return copy(draft -> draft.format = mark);
+    }
+
+    /** Returns a copy with up to 20 delays, one after each failure, in place of the queue's backoff. The last one repeats. */
+    public NewJob backoff(List<Duration> delays) {
+        return copy(draft -> draft.backoff = delays);
+    }
+
+    /** Works like {@link #backoff(List)}. */
+    public NewJob backoff(Duration... delays) {
+        return backoff(List.of(delays));
+    }
+
+    /** Returns a copy that is dead if it has not started this long after it became due. */
+    public NewJob timeToLive(Duration time) {
+        return copy(draft -> draft.timeToLive = time);
+    }
+
+    private NewJob copy(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
+        return new NewJob(draft.id, payload, draft.type, draft.key, draft.timeout, draft.delay, draft.priority, draft.attemptsMax, draft.tags, draft.runAt, draft.headers, draft.batch, draft.format, draft.backoff, draft.timeToLive);
+    }
+
+    /** The components of a copy, which start with the values of the original. */
+    private final class Draft {
+        String id = id();
+        String type = type();
+        @Nullable String key = key();
+        Duration timeout = timeout();
+        Duration delay = delay();
+        int priority = priority();
+        OptionalInt attemptsMax = attemptsMax();
+        List<String> tags = tags();
+        Optional<Instant> runAt = runAt();
+        Map<String, String> headers = headers();
+        String batch = batch();
+        JobFormat format = format();
+        List<Duration> backoff = backoff();
+        Duration timeToLive = timeToLive();
     }
 
     ProducerRecord record(String queue, boolean replace) {
@@ -173,7 +253,7 @@ public record NewJob(
                         attemptsMax,
                         tags,
                         replace,
-                        extras(runAt, headers, batch, awaited))
+                        new JobExtras(epochMs(runAt), headers, batch, awaited, format, backoff, timeToLive))
                 .validated("attempts");
         return new ProducerRecord(
                 queue,

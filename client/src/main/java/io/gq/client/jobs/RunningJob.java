@@ -1,9 +1,13 @@
 package io.gq.client.jobs;
 
+import io.gq.client.internal.Causes;
 import io.gq.client.queue.QueueRecord;
 import io.gq.core.queue.BatchResult;
 import io.gq.core.queue.JobEncoding;
 import io.gq.core.queue.JobExtras;
+import io.gq.core.queue.JobFormat;
+import io.gq.core.queue.JobResult;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import java.nio.ByteBuffer;
@@ -11,12 +15,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The job that a handler is running. */
 public final class RunningJob {
 
     private final QueueRecord record;
     private final Progress progress;
+    private volatile @Nullable JobFormat resultFormat;
+    private volatile String droppedReason = "";
 
     RunningJob(QueueRecord record, Progress progress) {
         this.record = record;
@@ -50,6 +57,11 @@ public final class RunningJob {
         return StandardCharsets.UTF_8.decode(payload()).toString();
     }
 
+    /** Returns what the sender has marked the payload as. */
+    public JobFormat format() {
+        return JobFormat.of(record.record().headers());
+    }
+
     /** Returns the application's own headers. */
     public Map<String, String> headers() {
         return JobExtras.headersOf(record.record().headers());
@@ -75,6 +87,51 @@ public final class RunningJob {
     /** Shows up to 500 characters in the job's status. At most one update per second is sent. */
     public void progress(String text) {
         progress.tell(text);
+    }
+
+    /**
+     * Sets how other libraries decode the string that the handler returns: as that string for TEXT, and as JSON if it parses for JSON and
+     * UNMARKED. By default it is text, unless it starts like a JSON object or array.
+     *
+     * @throws IllegalArgumentException for BYTES
+     */
+    public void resultFormat(JobFormat format) {
+        if (format == JobFormat.BYTES) {
+            throw new IllegalArgumentException("result format: BYTES (expected: TEXT, JSON or UNMARKED)");
+        }
+        resultFormat = format;
+    }
+
+    /**
+     * Stores a reason in place of whatever the handler returns. The job still completes.
+     *
+     * @param reason continues the sentence "The result was not stored: ", in up to 500 characters
+     */
+    public void dropResult(String reason) {
+        if (reason.isBlank()) {
+            throw new IllegalArgumentException("reason: '" + reason + "' (expected: why the result is dropped)");
+        }
+        droppedReason = Causes.abbreviate(reason, Settlement.TEXT_MAX);
+    }
+
+    /** Returns what to store if the handler has returned this text. */
+    JobResult result(@Nullable String text) {
+        String reason = droppedReason.isEmpty() && text != null ? whyUnstorable(text) : droppedReason;
+        if (text == null || text.isEmpty()) {
+            return JobResult.of("", false, reason);
+        }
+        JobFormat chosen = resultFormat;
+        return JobResult.of(text, (chosen == null ? JobFormat.ofText(text) : chosen) == JobFormat.TEXT, reason);
+    }
+
+    private static String whyUnstorable(String result) {
+        int max = Settlement.RESULT_BYTES_MAX;
+        // A char takes one to three bytes, so most results need not be encoded here.
+        if (result.length() > max
+                || (result.length() > max / 3 && result.getBytes(StandardCharsets.UTF_8).length > max)) {
+            return JobResult.TOO_LARGE;
+        }
+        return Causes.isWellFormed(result) ? "" : "it has an unpaired surrogate, which UTF-8 cannot represent";
     }
 
     /** Returns true once a broker has reported that the job was cancelled or that its lease expired. */

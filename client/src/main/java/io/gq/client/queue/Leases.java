@@ -5,6 +5,7 @@ import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
 import io.gq.client.internal.QueueCalls;
 import io.gq.core.ErrorCode;
+import io.gq.core.queue.JobResult;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
@@ -347,6 +348,12 @@ final class Leases implements LeaseRequests.Listener {
     CompletableFuture<Void> settle(SettlementKind kind, QueueRecord record, Duration delay, String text) {
         record.settle();
         return watched(record, settlements.submit(kind, record, delay, text));
+    }
+
+    /** Like {@link #settle}, for an acknowledgement with a result. */
+    CompletableFuture<Void> complete(QueueRecord record, JobResult result) {
+        record.settle();
+        return watched(record, settlements.complete(record, result));
     }
 
     /** Like {@link #settle}, for the acknowledgement of a handler's record, whose failure is only logged. */

@@ -7,6 +7,7 @@ import io.gq.client.internal.Interception;
 import io.gq.client.internal.QueueCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.Tags;
+import io.gq.core.queue.JobResult;
 import io.gq.proto.v1.QueueInfo;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
@@ -67,7 +68,12 @@ public final class QueueConsumer implements AutoCloseable {
 
     /** Marks the record as processed. A result of up to 64 KB appears in the job's status. */
     public CompletableFuture<Void> acknowledge(QueueRecord record, String result) {
-        return leases.settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, record, Duration.ZERO, result);
+        return complete(record, new JobResult(JobResult.Kind.UNMARKED, result));
+    }
+
+    /** Like {@link #acknowledge(QueueRecord, String)}, and records that the result is text, or why it was dropped. */
+    public CompletableFuture<Void> complete(QueueRecord record, JobResult result) {
+        return leases.complete(record, result);
     }
 
     /** Returns an unprocessed record for redelivery after the delay. This does not count as an attempt. */

@@ -9,6 +9,7 @@ import io.gq.client.internal.Futures;
 import io.gq.client.internal.QueueCalls;
 import io.gq.client.internal.Retry;
 import io.gq.core.ErrorCode;
+import io.gq.core.queue.JobResult;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.LostRecords;
 import io.gq.proto.v1.SettleRequest;
@@ -101,6 +102,8 @@ final class Settlements {
         boolean backingOff;
         /** Whether the worker itself waits for the response. */
         boolean awaited;
+        /** For an acknowledgement, what {@link #cause} is. */
+        JobResult.Kind resultKind = JobResult.Kind.UNMARKED;
 
         Pending(
                 SettlementKind kind,
@@ -129,6 +132,7 @@ final class Settlements {
                     && to - from < RANGE_MAX
                     && next.token == token
                     && next.delayMs == delayMs
+                    && next.resultKind == resultKind
                     && next.cause.equals(cause)
                     && cause.length() <= SHORT_RESULT_MAX;
         }
@@ -143,6 +147,8 @@ final class Settlements {
         }
 
         Settlement toProto() {
+            JobResult result = new JobResult(resultKind, cause);
+            String text = result.plainText();
             return Settlement.newBuilder()
                     .setKind(kind)
                     .setPartition(partition)
@@ -150,8 +156,10 @@ final class Settlements {
                     .setToOffset(to)
                     .setToken(token)
                     .setDelayMs(delayMs)
-                    .setCause(Causes.truncate(cause, SHORT_RESULT_MAX))
-                    .setLongResult(cause.length() > SHORT_RESULT_MAX ? cause : "")
+                    .setCause(Causes.truncate(text, SHORT_RESULT_MAX))
+                    .setLongResult(text.length() > SHORT_RESULT_MAX ? text : "")
+                    .setTextResult(resultKind == JobResult.Kind.TEXT)
+                    .setDroppedReason(Causes.truncate(result.droppedReason(), SHORT_RESULT_MAX))
                     .build();
         }
 
@@ -178,7 +186,11 @@ final class Settlements {
 
     /** Returns a future that fails with LEASE_LOST if the worker no longer holds the record. */
     CompletableFuture<Void> submit(SettlementKind kind, QueueRecord record, Duration delay, String cause) {
-        return submit(kind, record, delay, cause, failure -> {});
+        return submit(kind, record, delay, cause, JobResult.Kind.UNMARKED, failure -> {});
+    }
+
+    CompletableFuture<Void> complete(QueueRecord record, JobResult result) {
+        return submit(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, record, Duration.ZERO, result.text(), result.kind(), failure -> {});
     }
 
     /** Acknowledges a record and only logs a failure. Unlike a callback on the result, that lets the broker defer it. */
@@ -188,6 +200,7 @@ final class Settlements {
                 record,
                 Duration.ZERO,
                 "",
+                JobResult.Kind.UNMARKED,
                 failure -> logFailure(record, failure));
     }
 
@@ -196,7 +209,7 @@ final class Settlements {
     }
 
     private CompletableFuture<Void> submit(
-            SettlementKind kind, QueueRecord record, Duration delay, String cause, Consumer<Throwable> onFailure) {
+            SettlementKind kind, QueueRecord record, Duration delay, String cause, JobResult.Kind resultKind, Consumer<Throwable> onFailure) {
         return submit(
                 kind,
                 record.record().partition(),
@@ -204,6 +217,7 @@ final class Settlements {
                 record.token(),
                 delay,
                 cause,
+                resultKind,
                 record.lease().duration,
                 record.lease().suspect(),
                 onFailure);
@@ -211,7 +225,7 @@ final class Settlements {
 
     /** Submits a settlement whose failure is harmless, because the expiry of the lease redelivers the record. */
     void submitQuietly(SettlementKind kind, int partition, long offset, long token, String cause) {
-        var unused = submit(kind, partition, offset, token, Duration.ZERO, cause, source.lease(), false, failure -> {});
+        var unused = submit(kind, partition, offset, token, Duration.ZERO, cause, JobResult.Kind.UNMARKED, source.lease(), false, failure -> {});
     }
 
     private CompletableFuture<Void> submit(
@@ -221,6 +235,7 @@ final class Settlements {
             long token,
             Duration delay,
             String cause,
+            JobResult.Kind resultKind,
             Duration lease,
             boolean awaited,
             Consumer<Throwable> onFailure) {
@@ -231,6 +246,7 @@ final class Settlements {
                 : Causes.abbreviate(cause, CAUSE_MAX);
         Pending pending = new Pending(kind, partition, offset, token, delay.toMillis(), text, deadline);
         pending.awaited = awaited;
+        pending.resultKind = resultKind;
         synchronized (this) {
             open++;
             Pending last = waiting.isEmpty() ? null : waiting.get(waiting.size() - 1);

@@ -95,10 +95,11 @@ public final class JobTemplate {
 
     /**
      * Creates or replaces a recurring job. If the timing is unchanged, so is the next firing, which makes it safe for
-     * every instance to call this when it starts. The job's id is replaced by the schedule's name.
+     * every instance to call this when it starts. The job's id is replaced by the schedule's name, because a
+     * firing's id is derived from it, and a random one would hide the last firing from the next deployment.
      */
     public Schedules.Saved schedule(String name, NewJob job, Duration every, Schedules.Overlap overlap) {
-        return queues.existing(queue).schedule(name, withId(job, name), every, overlap);
+        return queues.existing(queue).schedule(name, job.id(name), every, overlap);
     }
 
     /**
@@ -107,24 +108,7 @@ public final class JobTemplate {
      * @param cron five fields, without the seconds that Spring's own expressions start with
      */
     public Schedules.Saved schedule(String name, NewJob job, String cron, ZoneId zone, Schedules.Overlap overlap) {
-        return queues.existing(queue).schedule(name, withId(job, name), cron, zone, overlap);
-    }
-
-    /** A firing's id is derived from the job's, so a random one would hide the last firing from the next deployment. */
-    private static NewJob withId(NewJob job, String id) {
-        return new NewJob(
-                id,
-                job.payload(),
-                job.type(),
-                job.key(),
-                job.timeout(),
-                job.delay(),
-                job.priority(),
-                job.attemptsMax(),
-                job.tags(),
-                job.runAt(),
-                job.headers(),
-                job.batch());
+        return queues.existing(queue).schedule(name, job.id(name), cron, zone, overlap);
     }
 
     /** Refers to the job with this id, preferring one without a key. It does not contact a broker. */

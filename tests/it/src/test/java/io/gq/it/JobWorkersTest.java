@@ -118,7 +118,7 @@ class JobWorkersTest {
                     .mapToObj(i -> job("video-" + i).type("video"))
                     .toList());
             assertThat(jobs.submitAll(List.of(
-                            job("video-0"),
+                            job("video-0").type("video"),
                             job("urgent").priority(9),
                             job("mail").type("mail"))))
                     .isEqualTo(new EnqueueCounts(2, 1, 0));

@@ -89,7 +89,7 @@ class RestJobsTest {
             api.post(409, job + "/cancel", "");
 
             api.post(201, QUEUE + "/jobs", "{'id':'b','type':'echo','payload':[ 9007199254740993 ],'delay_ms':600000}");
-            assertThat(jobs.submit(NewJob.ofText("b", "")).join()).isEqualTo(EnqueueResult.KNOWN);
+            assertThat(jobs.submit(NewJob.ofText("b", "").type("echo")).join()).isEqualTo(EnqueueResult.KNOWN);
             api.post(204, QUEUE + "/jobs/b/run-now", "");
             try (JobWorker worker = jobs.worker()
                     .handle("echo", running -> running.payloadText())
