@@ -18,6 +18,7 @@ import io.gq.client.GqException;
 import io.gq.client.jobs.EnqueueCounts;
 import io.gq.client.jobs.EnqueueResult;
 import io.gq.client.jobs.JobQueue;
+import io.gq.client.jobs.JobTypeConflictException;
 import io.gq.client.jobs.NewJob;
 import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueDescription;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,7 +52,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Enqueue jobs from a file or standard input.",
-            "The input is a JSON array of jobs, or one job per line, such as {\"id\": \"1\", \"payload\": {\"to\": \"ada\"}}. The fields are those of the REST API, and all are optional: id, type, key, payload or payload_base64, priority (0 to 9), delay_ms or run_at_ms, timeout_ms, max_attempts or max_retry (one less), tags, headers, batch and replace.",
+            "The input is a JSON array of jobs, or one job per line, such as {\"id\": \"1\", \"payload\": {\"to\": \"ada\"}}. The fields are those of the REST API, and all are optional: id, type, key, payload or payload_base64, priority (0 to 9), delay_ms or run_at_ms, timeout_ms, max_attempts or max_retry (one less), backoff_ms, ttl_ms, tags, headers, batch and replace.",
             "Nothing is sent unless the whole input is valid. Jobs whose key and id the queue already knows are skipped, so it is safe to send a file again if every job has an id. A job without one gets a random id; -o json prints the first 1,000 of them.",
             "The queue is created if necessary. For an existing queue, --partitions and the limits must match its settings; change limits with gq-admin alter-queue."
         })
@@ -94,6 +96,8 @@ final class EnqueueJobsCommand extends ClientCommand {
 
     @Mixin
     DryRunOption dryRun = new DryRunOption();
+
+    private final AtomicLong typeConflicts = new AtomicLong();
 
     EnqueueJobsCommand(Terminal terminal) {
         super(terminal, Duration.ofMinutes(1));
@@ -139,11 +143,16 @@ final class EnqueueJobsCommand extends ClientCommand {
             requireSameLimits(settings);
             warnOfGeneratedIds(jobs);
             EnqueueCounts counts = send(jobs, target);
+            if (typeConflicts.get() > IDS_SHOWN) {
+                terminal.say("warning: In total, " + JobText.jobs(typeConflicts.get())
+                        + " had the id of a known job of another type.");
+            }
             done(
                     json(counts)
                             .with("queue_created", created)
                             .with("partitions", settings.partitions())
-                            .with("generated_ids", jobs.generatedIds()),
+                            .with("generated_ids", jobs.generatedIds())
+                            .with("type_conflicts", typeConflicts.get()),
                     text(counts));
             return ExitCodes.OK;
         } catch (IOException e) {
@@ -197,7 +206,20 @@ final class EnqueueJobsCommand extends ClientCommand {
 
     private CompletableFuture<EnqueueResult> submit(JobQueue target, InputJob input) {
         NewJob job = inBatch(input.job());
-        return replace || input.replace() ? target.replace(job) : target.submit(job);
+        return (replace || input.replace() ? target.replace(job) : target.submit(job))
+                .exceptionallyCompose(this::warnOfTypeConflict);
+    }
+
+    /** Counts the job as known, so that the rest of the input is still sent. */
+    private CompletableFuture<EnqueueResult> warnOfTypeConflict(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (!(cause instanceof JobTypeConflictException conflict)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        if (typeConflicts.incrementAndGet() <= IDS_SHOWN) {
+            terminal.say("warning: " + JobText.oneLine(String.valueOf(conflict.getMessage())));
+        }
+        return CompletableFuture.completedFuture(EnqueueResult.KNOWN);
     }
 
     private void requireSameLimits(QueueDescription settings) {
@@ -245,7 +267,7 @@ final class EnqueueJobsCommand extends ClientCommand {
                     if (reason == null) {
                         counts.updateAndGet(before -> before.plus(result));
                     } else {
-                        failure.compareAndSet(null, reason);
+                        failure.compareAndSet(null, reason instanceof CompletionException ? reason.getCause() : reason);
                     }
                     window.release();
                 });

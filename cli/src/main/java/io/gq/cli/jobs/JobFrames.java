@@ -2,6 +2,7 @@ package io.gq.cli.jobs;
 
 import io.gq.client.jobs.NewJob;
 import io.gq.core.Tags;
+import io.gq.core.queue.JobFormat;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,13 @@ final class JobFrames {
             write(header.getKey(), out);
             write(header.getValue(), out);
         }
+        out.writeByte(job.backoff().size());
+        for (Duration delay : job.backoff()) {
+            out.writeLong(delay.toMillis());
+        }
         write(job.batch(), out);
+        write(job.format().name(), out);
+        out.writeLong(job.timeToLive().toMillis());
         out.writeBoolean(input.replace());
         out.writeBoolean(input.idGenerated());
     }
@@ -62,6 +70,10 @@ final class JobFrames {
         for (int left = in.readInt(); left > 0; left--) {
             headers.put(text(in), text(in));
         }
+        List<Duration> backoff = new ArrayList<>();
+        for (int left = in.readByte(); left > 0; left--) {
+            backoff.add(Duration.ofMillis(in.readLong()));
+        }
         NewJob job = new NewJob(
                 id,
                 payload,
@@ -74,7 +86,10 @@ final class JobFrames {
                 tags,
                 runAtMs == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(runAtMs)),
                 headers,
-                text(in));
+                text(in),
+                JobFormat.valueOf(text(in)),
+                backoff,
+                Duration.ofMillis(in.readLong()));
         return new InputJob(job, in.readBoolean(), in.readBoolean());
     }
 

@@ -12,6 +12,7 @@ import io.gq.cli.support.UsageException;
 import io.gq.client.jobs.NewJob;
 import io.gq.core.Tags;
 import io.gq.core.queue.JobExtras;
+import io.gq.core.queue.JobFormat;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import java.io.ByteArrayOutputStream;
@@ -22,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -60,6 +62,8 @@ final class JobParser {
             "tags",
             "headers",
             "batch",
+            "backoff_ms",
+            "ttl_ms",
             "replace");
 
     private static final int SHOWN_MAX = 60;
@@ -151,6 +155,9 @@ final class JobParser {
         Optional<Instant> runAt = Optional.empty();
         Map<String, String> headers = Map.of();
         String batch = "";
+        JobFormat format = JobFormat.UNMARKED;
+        List<Duration> backoff = List.of();
+        long ttlMs = 0;
         boolean replace = false;
         Set<String> seen = new HashSet<>();
         Set<String> given = new HashSet<>();
@@ -168,8 +175,16 @@ final class JobParser {
             given.add(field);
             switch (field) {
                 case "id" -> id = id();
-                case "payload" -> payload = payload();
-                case "payload_base64" -> payload = base64(field);
+                case "payload" -> {
+                    format = parser.hasToken(JsonToken.VALUE_STRING) ? JobFormat.TEXT : JobFormat.JSON;
+                    payload = payload();
+                }
+                case "payload_base64" -> {
+                    format = JobFormat.BYTES;
+                    payload = base64(field);
+                }
+                case "backoff_ms" -> backoff = backoff();
+                case "ttl_ms" -> ttlMs = number(field, 0, BrokerHeaders.TIME_MS_MAX);
                 case "type" -> type = text(field);
                 case "key" -> key = text(field);
                 case "timeout_ms" -> timeoutMs = number(field, 0, BrokerHeaders.TIME_MS_MAX);
@@ -201,7 +216,10 @@ final class JobParser {
                 tags,
                 runAt,
                 headers,
-                batch);
+                batch,
+                format,
+                backoff,
+                Duration.ofMillis(ttlMs));
         return new InputJob(job, replace, id == null);
     }
 
@@ -316,6 +334,20 @@ final class JobParser {
             }
         }
         return headers;
+    }
+
+    private List<Duration> backoff() throws IOException {
+        if (!parser.hasToken(JsonToken.START_ARRAY)) {
+            throw invalid("backoff_ms", "an array such as [1000, 60000]");
+        }
+        List<Duration> delays = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            delays.add(Duration.ofMillis(number("backoff_ms", 0, BrokerHeaders.TIME_MS_MAX)));
+            if (delays.size() > JobExtras.BACKOFFS_MAX) {
+                throw invalid("backoff_ms", "at most " + JobExtras.BACKOFFS_MAX + " delays");
+            }
+        }
+        return delays;
     }
 
     private List<String> tags() throws IOException {

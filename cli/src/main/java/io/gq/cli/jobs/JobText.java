@@ -6,6 +6,9 @@ import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.jobs.JobState;
 import io.gq.client.jobs.JobStatus;
+import io.gq.core.queue.JobFormat;
+import io.gq.core.queue.JobOptions;
+import io.gq.core.queue.JobResult;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +71,7 @@ final class JobText {
                 .with("result", job.result().isEmpty() || job.resultDropped() ? null : job.result())
                 .with("partition", job.partition())
                 .with("offset", job.offset())
-                .with("history", job.history().stream().map(JobText::json).toList())
+                .with("history", job.history().stream().map(attempt -> json(job, attempt)).toList())
                 .with("key", job.key())
                 .with("type", job.type().isEmpty() ? null : job.type())
                 .with("dead_letter", job.letter().orElse(null))
@@ -78,7 +82,10 @@ final class JobText {
                 .with("ended_ms", job.ended().map(Instant::toEpochMilli).orElse(null))
                 .with("batch", job.batch().isEmpty() ? null : job.batch())
                 .with("after_batch", job.afterBatch().isEmpty() ? null : job.afterBatch())
-                .with("result_dropped", job.resultDropped());
+                .with("result_dropped", job.resultDropped())
+                .with("result_dropped_reason", job.resultDropped() ? job.droppedReason() : null)
+                .with("result_format", job.resultFormat() == JobFormat.TEXT ? JobFormat.TEXT.label() : null);
+        options(job.options()).forEach(json::put);
         job.payload()
                 .ifPresent(payload -> decode(payload)
                         .ifPresentOrElse(
@@ -91,10 +98,24 @@ final class JobText {
         return json;
     }
 
-    private static JsonObject json(JobStatus.Attempt attempt) {
+    /** Returns those that are set, under their names in the REST API. */
+    private static Map<String, Object> options(JobOptions options) {
+        Map<String, Object> set = new LinkedHashMap<>();
+        set.put("payload_format", options.format().label());
+        set.put("tags", options.tags());
+        set.put("headers", options.headers());
+        set.put("timeout_ms", options.timeout().toMillis());
+        set.put("max_attempts", (long) options.attemptsMax().orElse(0));
+        set.put("backoff_ms", options.backoff().stream().map(Duration::toMillis).toList());
+        set.put("ttl_ms", options.timeToLive().toMillis());
+        set.values().removeIf(List.of("", 0L, List.of(), Map.of())::contains);
+        return set;
+    }
+
+    private static JsonObject json(JobStatus job, JobStatus.Attempt attempt) {
         return JsonObject.of("ended_ms", attempt.ended().toEpochMilli())
                 .with("worker", attempt.worker())
-                .with("cause", attempt.cause());
+                .with("cause", outcome(job, attempt));
     }
 
     static String text(JobStatus job) {
@@ -110,6 +131,10 @@ final class JobText {
         text.append(job.type().isEmpty() ? "" : "type: " + oneLine(job.type()) + "\n");
         text.append(job.priority() == 0 ? "" : "priority: " + job.priority() + "\n");
         text.append(job.batch().isEmpty() ? "" : "batch: " + job.batch() + "\n");
+        options(job.options()).forEach((name, value) -> text.append(name)
+                .append(": ")
+                .append(oneLine(shortened(value.toString(), PAYLOAD_SHOWN_MAX)))
+                .append('\n'));
         job.enqueued().ifPresent(time -> text.append("enqueued: ").append(time).append('\n'));
         job.started().ifPresent(time -> text.append("started: ").append(time).append('\n'));
         job.ended().ifPresent(time -> text.append("ended: ").append(time).append('\n'));
@@ -158,8 +183,12 @@ final class JobText {
 
     private static String summary(JobStatus job, JobStatus.Attempt attempt) {
         return isResult(job, attempt)
-                ? shortened(attempt.cause(), RESULT_IN_TABLE_MAX)
+                ? shortened(outcome(job, attempt), RESULT_IN_TABLE_MAX)
                 : FailureText.summary(attempt.cause());
+    }
+
+    private static String outcome(JobStatus job, JobStatus.Attempt attempt) {
+        return job.resultDropped() && isResult(job, attempt) ? JobResult.notice(job.droppedReason()) : attempt.cause();
     }
 
     private static boolean isResult(JobStatus job, JobStatus.Attempt attempt) {
@@ -171,8 +200,9 @@ final class JobText {
     private static String completeOutcomes(JobStatus job) {
         Map<String, String> titles = new LinkedHashMap<>();
         for (JobStatus.Attempt attempt : job.history()) {
-            if (attempt.cause().contains("\n") || !summary(job, attempt).equals(attempt.cause())) {
-                titles.put(attempt.cause(), isResult(job, attempt) ? "result" : "failure at " + attempt.ended());
+            String outcome = outcome(job, attempt);
+            if (outcome.contains("\n") || !summary(job, attempt).equals(outcome)) {
+                titles.put(outcome, isResult(job, attempt) ? "result" : "failure at " + attempt.ended());
             }
         }
         StringBuilder text = new StringBuilder();

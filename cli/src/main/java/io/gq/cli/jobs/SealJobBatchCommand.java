@@ -14,6 +14,7 @@ import io.gq.client.jobs.BatchCounts;
 import io.gq.client.jobs.EnqueueResult;
 import io.gq.client.jobs.JobBatch;
 import io.gq.client.jobs.JobQueue;
+import io.gq.client.jobs.JobTypeConflictException;
 import io.gq.client.jobs.NewJob;
 import io.gq.core.ErrorCode;
 import java.io.IOException;
@@ -72,8 +73,7 @@ final class SealJobBatchCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         try (JobQueue jobs = client.jobs(selection.queue).within(limit)) {
             JobBatch batch = jobs.batch(selection.name);
-            NewJob completion =
-                    file == null ? NewJob.ofText(batch.completionId(), payload).type(type) : read(file);
+            NewJob completion = file == null ? fromOptions(batch.completionId()) : read(file);
             if (!client.queues().within(limit).describe(selection.queue).jobs()) {
                 throw new UsageException(selection.queue + " is not a job queue. Convert it with: gq-admin alter-queue "
                         + selection.queue + " --jobs");
@@ -88,7 +88,7 @@ final class SealJobBatchCommand extends ClientCommand {
                 return planned(new Change("seal batch " + batch.name()
                         + counts.map(SealJobBatchCommand::text).orElse("") + ", unless it is already sealed"));
             }
-            boolean sealed = batch.seal(completion) == EnqueueResult.NEW;
+            boolean sealed = seal(batch, completion);
             if (sealed && counts.filter(found -> found.total() == 0).isPresent()) {
                 terminal.say("warning: Batch " + batch.name() + " has no jobs, so its completion job runs now.");
             }
@@ -107,6 +107,15 @@ final class SealJobBatchCommand extends ClientCommand {
         }
     }
 
+    private boolean seal(JobBatch batch, NewJob completion) {
+        try {
+            return batch.seal(completion) == EnqueueResult.NEW;
+        } catch (JobTypeConflictException e) {
+            terminal.say("warning: " + JobText.oneLine(String.valueOf(e.getMessage())));
+            return false;
+        }
+    }
+
     /** Counting needs the permission to read the queue, which a producer may lack. */
     private static Optional<BatchCounts> countIfPermitted(JobBatch batch) {
         try {
@@ -121,6 +130,10 @@ final class SealJobBatchCommand extends ClientCommand {
 
     private static String text(BatchCounts counts) {
         return " with " + JobText.jobs(counts.total()) + " (" + counts.open() + " open)";
+    }
+
+    private NewJob fromOptions(String id) {
+        return (payload.isEmpty() ? NewJob.of(id, new byte[0]) : NewJob.ofText(id, payload)).type(type);
     }
 
     private NewJob read(String path) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Wait for jobs to end and print their results.",
             "Waits indefinitely unless --timeout is given. Exits with 0 if all jobs completed, 1 if one is dead or cancelled, 3 if one is unknown, and 5 on timeout.",
-            "A job whose result was larger than 64 KB has completed, but has no result to print."
+            "A job whose result was dropped, such as one of more than 64 KB, has completed, but has no result to print."
         })
 @CommandHelp(examples = {"gq jobs wait report-7", "gq jobs wait report-7 --timeout 5m -o json"})
 final class WaitJobCommand extends ClientCommand {
@@ -62,7 +62,7 @@ final class WaitJobCommand extends ClientCommand {
                         terminal,
                         JobText.oneLine(
                                 "Job '" + id
-                                        + "' completed, but its result was larger than 64 KB and was not stored. Store large results elsewhere, and return a reference to them."));
+                                        + "' completed, but its result was not stored: " + job.droppedReason()));
             }
             if (job.state() != JobState.COMPLETED) {
                 common.remark(terminal, JobText.text(job).stripTrailing());

@@ -3,6 +3,7 @@ package io.gq.cli.schedule;
 import io.gq.cli.support.UsageException;
 import io.gq.cli.support.Values;
 import io.gq.client.producer.ProducerRecord;
+import io.gq.core.queue.JobFormat;
 import io.gq.core.record.BrokerHeaders;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -68,6 +69,9 @@ final class ScheduleOptions {
                 : ProducerRecord.ofText(topic, recordKey, value);
         record = id == null ? record : record.header(BrokerHeaders.ID, id);
         record = jobType == null ? record : record.header(BrokerHeaders.JOB_TYPE, jobType);
+        if (id != null && !value.isEmpty() && JobFormat.ofText(value) == JobFormat.TEXT) {
+            record = record.header(JobFormat.HEADER, JobFormat.TEXT.label());
+        }
         return repeating(
                 start == null ? record : record.deliverAt(Instant.ofEpochMilli(Values.time("--start", start))));
     }

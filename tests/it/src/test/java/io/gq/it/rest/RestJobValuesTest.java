@@ -10,11 +10,14 @@ import io.gq.it.cluster.SharedCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The formats of payloads and results, conflicts between types, and the options of single jobs. */
 @Tag("cluster")
@@ -117,7 +120,7 @@ class RestJobValuesTest {
     }
 
     @Test
-    void shouldNameTheTypeOfAKnownJobIfItDiffers(ClusterFixture cluster) {
+    void shouldNameTheTypeOfAKnownJobIfItDiffers(ClusterFixture cluster, @TempDir Path folder) throws IOException {
         queue(cluster, "types").post(201, "/queues/types/jobs", "{'id':'order-1','type':'charge'}");
 
         for (int node = 1; node <= 3; node++) {
@@ -137,6 +140,10 @@ class RestJobValuesTest {
                     .map(item -> item.get("created") + " " + item.get("known_type"))
                     .containsExactly("false \"charge\"", "true null", "true null", "false \"\"", "false null");
         }
+        Path file = Files.writeString(folder.resolve("jobs.json"), "{\"id\":\"order-1\",\"type\":\"ship\"} {\"id\":\"2\"}");
+        var run = new AdminTool(cluster).gq("jobs", "enqueue", "--queue", "types", "--file", file.toString());
+        assertThat(run.exit()).isZero();
+        assertThat(run.err()).contains("warning: Job 'order-1' of type 'ship' was not enqueued", "1 new, 1 known");
     }
 
     @Test

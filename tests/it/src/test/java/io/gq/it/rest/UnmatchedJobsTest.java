@@ -35,9 +35,9 @@ class UnmatchedJobsTest {
 
     @Test
     void shouldNameOnlyTheJobsThatNoWorkerAccepts() throws Exception {
-        try (ClusterFixture cluster = ClusterFixture.named("unmatched").nodes(3).start()) {
+        try (ClusterFixture cluster = ClusterFixture.named("unmatched").start()) {
             Api api = new Api(cluster.node(1));
-            api.send(201, "PUT", "/queues/jobs", "{'jobs':true,'partitions':6,'lease_ms':3600000}");
+            api.send(201, "PUT", "/queues/jobs", "{'jobs':true,'partitions':6,'settings':{'lease_ms':3600000}}");
             enqueue(api, 25, "'type':'reminder'");
             enqueue(api, 30, "'type':'mail'");
             enqueue(api, 1, "'type':'mail','tags':['gpu']");
