@@ -14,17 +14,25 @@ public final class Causes {
 
     /** Returns a failure followed by its causes. The depth is bounded because causes can form a cycle. */
     public static List<Throwable> chain(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(DEPTH_MAX)
-                .toList();
+        try {
+            return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                    .limit(DEPTH_MAX)
+                    .toList();
+        } catch (RuntimeException | Error e) {
+            return List.of(failure); // its own getCause has thrown
+        }
     }
 
-    /** Describes a failure together with its root cause. */
+    /** Describes a failure together with its root cause, or by its class if its own methods throw. */
     public static String of(Throwable failure) {
-        List<Throwable> chain = chain(failure);
-        String text = failure.toString();
-        String root = chain.get(chain.size() - 1).toString();
-        return text.contains(root) ? text : text + "; caused by " + root;
+        try {
+            List<Throwable> chain = chain(failure);
+            String text = failure.toString();
+            String root = chain.get(chain.size() - 1).toString();
+            return text.contains(root) ? text : text + "; caused by " + root;
+        } catch (RuntimeException | Error e) {
+            return failure.getClass().getName();
+        }
     }
 
     /** Shortens a text by cutting out its middle: the start names the kind of failure, and the end usually explains it. */

@@ -14,23 +14,31 @@ final class AttemptLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(AttemptLog.class);
 
-    private final String queue;
     private final Set<RunningJob> unconfirmed = ConcurrentHashMap.newKeySet();
 
-    AttemptLog(String queue) {
-        this.queue = queue;
-    }
-
     void failed(RunningJob job, Throwable failure) {
-        LOG.info("job failed {}", fields(job), failure);
-    }
-
-    void interrupted(RunningJob job, Throwable failure) {
-        LOG.info("job was interrupted {}", fields(job), failure);
+        guarded(() -> LOG.info("job failed {}", fields(job), failure));
     }
 
     void timedOut(RunningJob job, Duration timeout) {
-        LOG.info("job timed out {} timeout_ms={}", fields(job), timeout.toMillis());
+        guarded(() -> LOG.info("job timed out {} timeout_ms={}", fields(job), timeout.toMillis()));
+    }
+
+    void deferred(RunningJob job) {
+        guarded(() -> LOG.warn("earlier attempt has not returned, releasing the job until it does {}", fields(job)));
+    }
+
+    static void listenerFailed(JobEvent event, Throwable failure) {
+        guarded(() -> LOG.warn("listener failed event={} {}", event.kind(), fields(event.job()), failure));
+    }
+
+    /** Logging runs the application's code, in filters and in an exception's methods, which must not prevent a settlement. */
+    private static void guarded(Runnable logging) {
+        try {
+            logging.run();
+        } catch (RuntimeException | Error e) {
+            // The log is the only place to report it.
+        }
     }
 
     void settling(RunningJob job, CompletableFuture<Void> settled) {
@@ -51,11 +59,11 @@ final class AttemptLog {
         }
     }
 
-    private void unconfirmed(RunningJob job, String cause) {
+    private static void unconfirmed(RunningJob job, String cause) {
         LOG.warn("outcome was not confirmed, job may run again {} cause={}", fields(job), cause);
     }
 
-    private String fields(RunningJob job) {
-        return "queue=" + queue + " type=" + job.type() + " job=" + job.id() + " attempt=" + job.attempt();
+    private static String fields(RunningJob job) {
+        return "queue=" + job.queue() + " type=" + job.type() + " job=" + job.id() + " attempt=" + job.attempt();
     }
 }

@@ -3,12 +3,12 @@ package io.gq.client.jobs;
 import io.gq.client.internal.Causes;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.QueueRecord;
-import io.gq.core.record.BrokerHeaders;
 import io.gq.core.time.Scheduler;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt at a job. It ends exactly once: when the handler finishes, when the timeout expires, or when the job is
@@ -19,85 +19,105 @@ final class JobAttemptRun {
     /** How long an interrupted handler keeps its slot. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
-    private final Scheduler scheduler;
-    private final AttemptLog log;
+    private final JobAttempts worker;
     private final QueueConsumer consumer;
     private final QueueRecord record;
     private final Progress progress;
     private final RunningJob job;
-    private final int attemptsMax;
     private final Thread thread = Thread.currentThread();
     private boolean ended;
 
     /** Must be called on the thread that runs the handler. */
-    JobAttemptRun(Scheduler scheduler, AttemptLog log, QueueConsumer consumer, QueueRecord record, int attemptsMax) {
-        this.scheduler = scheduler;
-        this.log = log;
+    JobAttemptRun(JobAttempts worker, String queue, QueueConsumer consumer, QueueRecord record) {
+        this.worker = worker;
         this.consumer = consumer;
         this.record = record;
-        this.attemptsMax = attemptsMax;
-        this.progress = new Progress(scheduler, text -> {
+        this.progress = new Progress(worker.scheduler(), text -> {
             var unused = consumer.progress(record, text); // a lost lease is reported through onLost
         });
-        this.job = new RunningJob(record, progress);
+        this.job = new RunningJob(queue, record, progress::tell);
     }
 
-    /**
-     * @param stopped whether the worker has been stopped
-     * @throws InterruptedException if the worker's shutdown may have interrupted the handler. The consumer then releases
-     *     the job if it is stopping, and otherwise fails the attempt
-     */
-    void run(JobHandler handler, Duration timeoutDefault, BooleanSupplier stopped) throws InterruptedException {
-        Duration own = job.timeout();
-        Duration timeout = own.isZero() ? timeoutDefault : own;
-        Scheduler.Cancellable timer = timeout.isZero() ? () -> {} : scheduler.after(timeout, () -> timedOut(timeout));
-        record.onLost(this::interrupt);
+    RunningJob job() {
+        return job;
+    }
+
+    /** @param returned is called once the handler no longer runs, and before its outcome is reported */
+    void run(JobHandlers handlers, Runnable returned) {
+        JobEvent outcome;
         try {
-            String result = handler.handle(job);
-            if (end()) {
-                log.settling(job, consumer.complete(record, job.result(result)));
+            handlers.emit(JobEvent.started(job));
+            boolean unused =
+                    Thread.interrupted(); // a listener may have set it, and call() checks for a shutdown itself
+            outcome = call(handlers);
+        } finally {
+            returned.run();
+        }
+        if (outcome != null) {
+            boolean unused = Thread.interrupted(); // it would disturb the log and the listeners
+            outcome.failure().ifPresent(failure -> worker.log().failed(job, failure));
+            settle(outcome);
+            handlers.emit(outcome);
+        }
+    }
+
+    /** Returns null if a timeout or the loss of the job has ended the attempt first. */
+    private @Nullable JobEvent call(JobHandlers handlers) {
+        if (consumer.aborted()) {
+            return end() ? JobEvent.released(job) : null;
+        }
+        record.onLost(this::lost);
+        if (record.lost()) {
+            lost(); // otherwise a call that is under way could interrupt this thread's next job
+            return null;
+        }
+        Duration timeout = worker.timeout(job);
+        Scheduler.Cancellable timer =
+                timeout.isZero() ? () -> {} : worker.scheduler().after(timeout, () -> timedOut(timeout));
+        try {
+            JobEvent completed = JobEvent.returned(job, handlers.call(job));
+            return end() ? completed : null;
+        } catch (Throwable e) {
+            if (!end()) {
+                return null;
             }
-        } catch (Exception | Error e) {
-            if (end()) {
-                threw(e, stopped.getAsBoolean());
-            }
+            JobEvent threw = JobEvent.threw(job, e);
+            return threw.kind() == JobEvent.Kind.FAILED && isShutdown(e) ? JobEvent.released(job) : threw;
         } finally {
             timer.cancel();
         }
     }
 
-    private void threw(Throwable failure, boolean stopped) throws InterruptedException {
+    /** Libraries report an interrupt with exceptions of their own, so after one only the handler's explicit verdict counts. */
+    private boolean isShutdown(Throwable failure) {
         boolean interrupted = Causes.chain(failure).stream()
                 .anyMatch(e -> e instanceof InterruptedException || e instanceof ClosedByInterruptException);
-        if (failure instanceof JobFailedException explained && !(interrupted && stopped)) {
-            log.failed(job, Objects.requireNonNullElse(failure.getCause(), failure));
-            fail(String.valueOf(explained.getMessage()), explained.retriable(), explained.retryDelay());
-        } else if (interrupted) {
-            // Only the consumer knows whether an interrupt of the thread in JobWorker.run is stopping it.
-            if (!stopped) {
-                log.interrupted(job, failure);
-            }
-            throw failure instanceof InterruptedException own ? own : new InterruptedException(Causes.of(failure));
-        } else {
-            log.failed(job, failure);
-            fail(Causes.of(failure), true, Duration.ZERO);
-        }
+        return interrupted
+                ? consumer.aborted() || worker.stopped()
+                : consumer.aborted() && !(failure instanceof JobFailedException);
     }
 
     /** Holds the monitor until the failure is reported, or the returning handler would acknowledge the record. */
     private synchronized void timedOut(Duration timeout) {
-        if (!ended) {
-            log.timedOut(job, timeout);
-            interrupt();
-            fail("not done within " + timeout.toMillis() + " ms", true, Duration.ZERO);
+        if (end()) {
+            worker.log().timedOut(job, timeout);
+            JobFailedException failure = new JobFailedException("not done within " + timeout.toMillis() + " ms");
+            JobEvent failed = JobEvent.threw(job, failure.initCause(new TimeoutException(failure.getMessage())));
+            settle(failed);
+            interrupt(failed);
         }
     }
 
-    private synchronized void interrupt() {
+    private synchronized void lost() {
         if (end()) {
-            thread.interrupt();
-            var unused = scheduler.after(GRACE, () -> consumer.abandon(record));
+            interrupt(JobEvent.threw(job, new JobFailedException("The job was cancelled or its lease expired.")));
         }
+    }
+
+    private void interrupt(JobEvent failed) {
+        thread.interrupt();
+        var unused = worker.scheduler().after(GRACE, () -> consumer.abandon(record));
+        worker.emitLater(failed);
     }
 
     /** Returns true for the one caller that decides the outcome. */
@@ -108,10 +128,16 @@ final class JobAttemptRun {
         return first;
     }
 
-    private void fail(String cause, boolean retriable, Duration delay) {
-        boolean attemptsLeft = job.attempt() < attemptsMax
-                || record.record().header(BrokerHeaders.ATTEMPTS_MAX).isPresent();
-        log.settling(
-                job, retriable && attemptsLeft ? consumer.retry(record, delay, cause) : consumer.reject(record, cause));
+    private void settle(JobEvent outcome) {
+        CompletableFuture<Void> settled = switch (outcome.kind()) {
+            case COMPLETED -> consumer.complete(record, outcome.result());
+            case SNOOZED, RELEASED -> consumer.release(record, outcome.delay());
+            case FAILED ->
+                !outcome.permanent() && worker.mayRetry(job)
+                        ? consumer.retry(record, outcome.delay(), outcome.cause())
+                        : consumer.reject(record, outcome.cause());
+            case STARTED -> throw new IllegalArgumentException("A start is not an outcome.");
+        };
+        worker.log().settling(job, settled);
     }
 }

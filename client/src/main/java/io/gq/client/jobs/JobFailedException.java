@@ -1,6 +1,5 @@
 package io.gq.client.jobs;
 
-import io.gq.core.queue.QueuePolicy;
 import java.time.Duration;
 
 /**
@@ -10,8 +9,6 @@ import java.time.Duration;
 public final class JobFailedException extends Exception {
 
     private static final long serialVersionUID = 1L;
-    private static final Duration DELAY_MIN = Duration.ofMillis(1);
-    private static final Duration DELAY_MAX = QueuePolicy.DELAY_MAX;
 
     private final boolean permanent;
     private final Duration retryDelay;
@@ -39,8 +36,7 @@ public final class JobFailedException extends Exception {
      * @param delay is raised to a millisecond or lowered to a year, because it often comes from another system's response
      */
     public static JobFailedException retryAfter(Duration delay, String cause) {
-        Duration atLeastMin = delay.compareTo(DELAY_MIN) < 0 ? DELAY_MIN : delay;
-        return new JobFailedException(cause, false, atLeastMin.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : atLeastMin);
+        return new JobFailedException(cause, false, TimeLimits.delay(delay));
     }
 
     /** Returns false for a {@linkplain #permanent(String) permanent} failure. */

@@ -12,6 +12,7 @@ public interface JobHandler {
      *
      * @return the result, or null for none. One of more than 64 KB completes the job, but is not stored. See also
      *     {@link RunningJob#resultFormat} and {@link RunningJob#dropResult}
+     * @throws JobSnoozedException to run the job again later, without using an attempt
      * @throws Exception to fail the attempt; an {@link Error} has the same effect
      */
     @Nullable

@@ -96,7 +96,7 @@ final class JobLookup {
         return found;
     }
 
-    /** Finds up to 1,000 ids in one partition. A null key matches at most 1,000 keys of each id. */
+    /** Finds up to 1,000 ids in one partition. Without a key it returns only the first page, because each page searches all keys again. */
     List<JobStatus> inPartition(int partition, Set<String> ids, @Nullable String key) {
         JobsRequest.Builder request = JobsRequest.newBuilder().setQueue(queue).addAllIds(ids);
         if (key != null) {
@@ -105,8 +105,10 @@ final class JobLookup {
         return new Pages<JobStatus, Long>(0L, offset -> {
                     JobsResponse response = page(request, partition, offset);
                     return new Pages.Page<>(
-                            response.getJobsList().stream().map(JobLookup::status).toList(),
-                            response.getNextOffsetsMap().get(partition));
+                            response.getJobsList().stream()
+                                    .map(JobLookup::status)
+                                    .toList(),
+                            key == null ? null : response.getNextOffsetsMap().get(partition));
                 })
                 .stream().toList();
     }
@@ -259,7 +261,8 @@ final class JobLookup {
         return job.getHeadersCount() == 0
                 ? JobOptions.NONE
                 : JobOptions.of(job.getHeadersList().stream()
-                        .map(header -> new RecordHeader(header.getKey(), header.getValue().asReadOnlyByteBuffer()))
+                        .map(header -> new RecordHeader(
+                                header.getKey(), header.getValue().asReadOnlyByteBuffer()))
                         .toList());
     }
 

@@ -29,7 +29,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -45,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * after that. If an operation is given no key, it selects the job that was enqueued without one, or else the only job
  * with that id; it fails with INVALID_REQUEST if several jobs remain.
  */
-public final class JobQueue implements AutoCloseable {
+public final class JobQueue implements JobOperations, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobQueue.class);
 
@@ -126,6 +125,7 @@ public final class JobQueue implements AutoCloseable {
      *     after which it is safe to submit the job again. That is a {@link JobTypeConflictException} if the known job has
      *     another type, which only a caller with permission to read the queue finds out
      */
+    @Override
     public CompletableFuture<EnqueueResult> submit(NewJob job) {
         return send(job, false);
     }
@@ -172,10 +172,12 @@ public final class JobQueue implements AutoCloseable {
         return new JobBatch(this, batch);
     }
 
-    EnqueueResult seal(String batch, NewJob completion) {
+    @Override
+    public EnqueueResult seal(String batch, NewJob completion) {
         ProducerRecord record = completion.completionRecord(name, batch);
         requireBatches();
-        return Futures.join(send(record, written -> CompletableFuture.completedFuture(EnqueueResult.KNOWN)), "seal batch " + batch);
+        return Futures.join(
+                send(record, written -> CompletableFuture.completedFuture(EnqueueResult.KNOWN)), "seal batch " + batch);
     }
 
     BatchCounts counts(String batch) {
@@ -186,7 +188,9 @@ public final class JobQueue implements AutoCloseable {
     }
 
     private CompletableFuture<EnqueueResult> send(NewJob job, boolean replace) {
-        return send(record(job, replace), written -> knownTypes.check(job, written.topicPartition().partition()));
+        return send(
+                record(job, replace),
+                written -> knownTypes.check(job, written.topicPartition().partition()));
     }
 
     private CompletableFuture<EnqueueResult> send(
@@ -204,13 +208,9 @@ public final class JobQueue implements AutoCloseable {
      * @throws JobTypeConflictException for the first job that is known with another type, after all others were enqueued
      * @throws GqException if any job failed; others may have been stored, and it is safe to submit all of them again
      */
+    @Override
     public EnqueueCounts submitAll(Collection<NewJob> jobs) {
-        AtomicReference<JobTypeConflictException> first = new AtomicReference<>();
-        EnqueueCounts counts = submitAll(jobs, conflict -> first.compareAndSet(null, conflict));
-        if (first.get() != null) {
-            throw first.get();
-        }
-        return counts;
+        return JobOperations.super.submitAll(jobs);
     }
 
     /**
@@ -218,6 +218,7 @@ public final class JobQueue implements AutoCloseable {
      *
      * @param conflicts receives those jobs in order, on the calling thread. They are not part of the returned counts
      */
+    @Override
     public EnqueueCounts submitAll(Collection<NewJob> jobs, Consumer<JobTypeConflictException> conflicts) {
         String operation = "enqueue in " + name;
         List<CompletableFuture<EnqueueResult>> results = new ArrayList<>();
@@ -264,6 +265,7 @@ public final class JobQueue implements AutoCloseable {
     }
 
     /** Works like {@link #schedule(String, NewJob, Duration)}, and can skip a firing while the last job is open. */
+    @Override
     public Schedules.Saved schedule(String schedule, NewJob job, Duration every, Schedules.Overlap overlap) {
         return schedules().put(schedule, job.record(name, false).every(every), overlap);
     }
@@ -274,6 +276,7 @@ public final class JobQueue implements AutoCloseable {
     }
 
     /** Works like {@link #schedule(String, NewJob, Duration, Schedules.Overlap)}, with a cron expression. */
+    @Override
     public Schedules.Saved schedule(String schedule, NewJob job, String cron, ZoneId zone, Schedules.Overlap overlap) {
         return schedules().put(schedule, job.record(name, false).cron(cron, zone), overlap);
     }
@@ -294,6 +297,7 @@ public final class JobQueue implements AutoCloseable {
     }
 
     /** Returns the status of a job, or nothing if the queue does not know it. */
+    @Override
     public Optional<JobStatus> status(String id, @Nullable String key) {
         return lookup.one(id, key);
     }
@@ -358,6 +362,7 @@ public final class JobQueue implements AutoCloseable {
      * @return the final status, or nothing if the queue does not know the job
      * @throws GqException TIMEOUT if the job has not ended within the limit
      */
+    @Override
     public Optional<JobStatus> await(String id, @Nullable String key, Duration limit) {
         Predicate<Optional<JobStatus>> ended =
                 job -> job.isEmpty() || job.get().state().terminal();
@@ -395,6 +400,7 @@ public final class JobQueue implements AutoCloseable {
      *
      * @return false if the job has already ended or is unknown
      */
+    @Override
     public boolean cancel(String id, @Nullable String key) {
         return change(
                 id,

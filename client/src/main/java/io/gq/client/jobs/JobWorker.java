@@ -4,17 +4,12 @@ import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.queue.QueueConsumer;
-import io.gq.client.queue.QueueRecord;
 import io.gq.client.queue.Queues;
 import io.gq.core.ErrorCode;
-import io.gq.core.record.BrokerHeaders;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,17 +23,12 @@ import org.slf4j.LoggerFactory;
 public final class JobWorker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobWorker.class);
-    private static final Duration UNHANDLED_DELAY = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(200);
 
     private final ClientRuntime runtime;
     private final String queue;
     private final QueueConsumer.Builder consumers;
-    private final Map<String, JobHandler> handlers;
-    private final @Nullable JobHandler fallback;
-    private final Duration timeoutDefault;
-    private final int attemptsMax;
-    private final AttemptLog attempts;
+    private final JobAttempts attempts;
     private final CountDownLatch stopped = new CountDownLatch(1);
     /** Null until the queue exists. */
     private volatile @Nullable QueueConsumer consumer;
@@ -46,12 +36,9 @@ public final class JobWorker implements AutoCloseable {
     private JobWorker(Builder builder) {
         this.runtime = builder.runtime;
         this.queue = builder.queue;
-        this.handlers = Map.copyOf(builder.handlers);
-        this.fallback = builder.fallback;
-        this.timeoutDefault = builder.timeout;
-        this.attemptsMax = builder.attemptsMax;
-        this.attempts = new AttemptLog(queue);
-        this.consumers = builder.consumer().types(fallback == null ? handlers.keySet() : Set.of());
+        this.attempts = new JobAttempts(
+                runtime, queue, builder.handlers, builder.timeout, builder.attemptsMax, () -> stopped.getCount() == 0);
+        this.consumers = builder.consumer().types(builder.handlers.types());
         connect();
         runtime.adopt(this);
     }
@@ -78,7 +65,7 @@ public final class JobWorker implements AutoCloseable {
         }
         QueueConsumer present = consumer;
         if (present != null) {
-            present.run(record -> handle(present, record));
+            present.run(record -> attempts.run(present, record));
         }
     }
 
@@ -144,18 +131,6 @@ public final class JobWorker implements AutoCloseable {
         }
     }
 
-    private void handle(QueueConsumer from, QueueRecord record) throws InterruptedException {
-        JobHandler handler = handlers.getOrDefault(
-                record.record().header(BrokerHeaders.JOB_TYPE).orElse(""), fallback);
-        if (handler == null) {
-            // Below feature level 3, brokers do not filter by type.
-            var unused = from.release(record, UNHANDLED_DELAY);
-        } else {
-            new JobAttemptRun(runtime.loop(), attempts, from, record, attemptsMax)
-                    .run(handler, timeoutDefault, () -> stopped.getCount() == 0);
-        }
-    }
-
     /** Stops taking jobs and lets the running ones finish. Does not block, so a handler may call it. */
     public void stop() {
         stopped.countDown();
@@ -184,7 +159,7 @@ public final class JobWorker implements AutoCloseable {
         if (present != null) {
             present.close();
         }
-        attempts.closed();
+        attempts.log().closed();
         runtime.release(this);
     }
 
@@ -195,8 +170,7 @@ public final class JobWorker implements AutoCloseable {
         /** Replayed for each worker, so that reusing this builder does not affect one that is waiting for its queue. */
         private final List<Consumer<QueueConsumer.Builder>> settings = new ArrayList<>();
 
-        private final Map<String, JobHandler> handlers = new HashMap<>();
-        private @Nullable JobHandler fallback;
+        private JobHandlers handlers = JobHandlers.NONE;
         private Duration timeout = Duration.ZERO;
         private int attemptsMax = Integer.MAX_VALUE;
 
@@ -220,14 +194,40 @@ public final class JobWorker implements AutoCloseable {
 
         /** Sets the handler for one job type. The worker receives only the types that it has a handler for. */
         public Builder handle(String type, JobHandler handler) {
-            handlers.put(type, handler);
+            handlers = handlers.handle(type, handler);
             return this;
         }
 
         /** Sets the handler for all other types and for jobs without a type. */
         public Builder handle(JobHandler handler) {
-            fallback = handler;
+            handlers = handlers.handle(handler);
             return this;
+        }
+
+        /** Adds middleware, which wraps every handler. The first one that is added is the outermost. */
+        public Builder use(JobMiddleware middleware) {
+            handlers = handlers.use(middleware);
+            return this;
+        }
+
+        /** Adds a listener for one kind of event. What it throws is logged, and does not affect the job. */
+        public Builder on(JobEvent.Kind kind, Consumer<JobEvent> listener) {
+            handlers = handlers.on(kind, listener);
+            return this;
+        }
+
+        /** Adds handlers, middleware and listeners that other workers or tests use too. */
+        public Builder handlers(JobHandlers shared) {
+            handlers = handlers.and(shared);
+            return this;
+        }
+
+        /**
+         * Runs each attempt on a new thread, so that no thread-local reaches the next one. By default threads are reused, and only
+         * their interrupt status, MDC and context class loader are reset.
+         */
+        public Builder threadPerAttempt(boolean enabled) {
+            return set(consumer -> consumer.threadPerRecord(enabled));
         }
 
         /**
@@ -278,7 +278,7 @@ public final class JobWorker implements AutoCloseable {
          * @throws GqException if no broker responds
          */
         public JobWorker build() {
-            if (handlers.isEmpty() && fallback == null) {
+            if (handlers.isEmpty()) {
                 throw new IllegalStateException("A job worker needs a handler; call handle() before build().");
             }
             Errors.checkTopic(queue);

@@ -56,7 +56,12 @@ final class KnownTypes {
         this.lookup = lookup;
         this.deniedUntil = nanoTime.getAsLong();
         this.executor = new ThreadPoolExecutor(
-                0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), outside.threads().named("gq-jobs-known"));
+                0,
+                1,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                outside.threads().named("gq-jobs-known"));
     }
 
     /** Returns a future that completes with KNOWN, or fails with {@link JobTypeConflictException} or the failure of the lookup. */
@@ -108,8 +113,10 @@ final class KnownTypes {
             }
         });
         if (!mixed.isEmpty()) {
-            // A job can be missing because too many keys share its id.
-            compare(partition, null, mixed).forEach(missing -> checkKey(partition, missing.key(), List.of(missing)));
+            // The jobs of other keys can crowd a job out of the response.
+            compare(partition, null, mixed).stream()
+                    .collect(groupingBy(Check::key))
+                    .forEach((key, missing) -> checkKey(partition, key, missing));
         }
     }
 
@@ -120,7 +127,8 @@ final class KnownTypes {
     /** Completes the checks whose jobs it finds, and returns the others. */
     private List<Check> compare(int partition, @Nullable String key, List<Check> checks) {
         Map<Identity, String> types = new HashMap<>();
-        for (JobStatus job : lookup.inPartition(partition, checks.stream().map(Check::id).collect(toSet()), key)) {
+        for (JobStatus job :
+                lookup.inPartition(partition, checks.stream().map(Check::id).collect(toSet()), key)) {
             types.put(new Identity(key == null ? job.key() : key, job.id()), job.type());
         }
         List<Check> missing = new ArrayList<>();

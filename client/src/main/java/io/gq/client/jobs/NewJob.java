@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param batch the {@linkplain JobBatch batch} that counts the job; empty for none
  * @param format what the payload is, so that libraries in other languages decode it as it was sent
  * @param backoff the delay after each failure, of which the last one repeats; empty for the queue's
- * @param timeToLive how long after its due time the job may still start; zero for no limit
+ * @param timeToLive how long after its due time an attempt may still start; zero for no limit
  */
 public record NewJob(
         String id,
@@ -78,7 +78,22 @@ public record NewJob(
             Optional<Instant> runAt,
             Map<String, String> headers,
             String batch) {
-        this(id, payload, type, key, timeout, delay, priority, attemptsMax, tags, runAt, headers, batch, JobFormat.UNMARKED, List.of(), Duration.ZERO);
+        this(
+                id,
+                payload,
+                type,
+                key,
+                timeout,
+                delay,
+                priority,
+                attemptsMax,
+                tags,
+                runAt,
+                headers,
+                batch,
+                JobFormat.UNMARKED,
+                List.of(),
+                Duration.ZERO);
     }
 
     /** Creates a job without a run time, headers or a batch. */
@@ -205,7 +220,7 @@ public record NewJob(
         return backoff(List.of(delays));
     }
 
-    /** Returns a copy that is dead if it has not started this long after it became due. */
+    /** Returns a copy that is dead if an attempt would start more than this long after the job became due, also after a retry or snooze. */
     public NewJob timeToLive(Duration time) {
         return copy(draft -> draft.timeToLive = time);
     }
@@ -213,14 +228,32 @@ public record NewJob(
     private NewJob copy(Consumer<Draft> change) {
         Draft draft = new Draft();
         change.accept(draft);
-        return new NewJob(draft.id, payload, draft.type, draft.key, draft.timeout, draft.delay, draft.priority, draft.attemptsMax, draft.tags, draft.runAt, draft.headers, draft.batch, draft.format, draft.backoff, draft.timeToLive);
+        return new NewJob(
+                draft.id,
+                payload,
+                draft.type,
+                draft.key,
+                draft.timeout,
+                draft.delay,
+                draft.priority,
+                draft.attemptsMax,
+                draft.tags,
+                draft.runAt,
+                draft.headers,
+                draft.batch,
+                draft.format,
+                draft.backoff,
+                draft.timeToLive);
     }
 
     /** The components of a copy, which start with the values of the original. */
     private final class Draft {
         String id = id();
         String type = type();
-        @Nullable String key = key();
+
+        @Nullable
+        String key = key();
+
         Duration timeout = timeout();
         Duration delay = delay();
         int priority = priority();

@@ -1,7 +1,10 @@
 package io.gq.client.jobs;
 
+import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.internal.Causes;
+import io.gq.client.producer.ProducerRecord;
 import io.gq.client.queue.QueueRecord;
+import io.gq.core.TopicPartition;
 import io.gq.core.queue.BatchResult;
 import io.gq.core.queue.JobEncoding;
 import io.gq.core.queue.JobExtras;
@@ -10,46 +13,90 @@ import io.gq.core.queue.JobResult;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordHeader;
+import io.gq.core.record.RecordHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The job that a handler is running. */
 public final class RunningJob {
 
-    private final QueueRecord record;
-    private final Progress progress;
+    private final String queue;
+    private final ConsumedRecord stored;
+    private final int attempt;
+    private final Consumer<String> progress;
+    private final BooleanSupplier lost;
+    /** Null unless a broker has delivered the job. */
+    private final @Nullable QueueRecord record;
+
     private volatile @Nullable JobFormat resultFormat;
     private volatile String droppedReason = "";
 
-    RunningJob(QueueRecord record, Progress progress) {
-        this.record = record;
+    RunningJob(String queue, QueueRecord record, Consumer<String> progress) {
+        this.queue = queue;
+        this.stored = record.record();
+        this.attempt = record.attempts() + 1;
         this.progress = progress;
+        this.lost = record::lost;
+        this.record = record;
+    }
+
+    /** For internal use; call {@link io.gq.client.jobs.testing.TestJob#build} instead. */
+    public RunningJob(
+            String queue,
+            NewJob job,
+            int attempt,
+            @Nullable BatchResult batchResult,
+            Consumer<String> progress,
+            BooleanSupplier lost) {
+        ProducerRecord sent = job.record(queue, false);
+        List<RecordHeader> headers = new ArrayList<>(sent.headers());
+        if (batchResult != null) {
+            headers.add(batchResult.header());
+        }
+        this.queue = queue;
+        this.stored =
+                new ConsumedRecord(new TopicPartition(queue, 0), new Record(0, 0, sent.key(), sent.value(), headers));
+        this.attempt = attempt;
+        this.progress = progress;
+        this.lost = lost;
+        this.record = null;
     }
 
     QueueRecord record() {
-        return record;
+        return Objects.requireNonNull(record);
+    }
+
+    public String queue() {
+        return queue;
     }
 
     public String id() {
-        return record.record().header(BrokerHeaders.ID).orElse("");
+        return RecordHeaders.lastText(stored.headers(), BrokerHeaders.ID);
     }
 
     /** Returns the key, which equals the id for a job that was enqueued without one. */
     public String key() {
-        return record.record().keyText();
+        return stored.keyText();
     }
 
     /** Returns the type, or the empty string. */
     public String type() {
-        return record.record().header(BrokerHeaders.JOB_TYPE).orElse("");
+        return RecordHeaders.lastText(stored.headers(), BrokerHeaders.JOB_TYPE);
     }
 
     public ByteBuffer payload() {
-        ByteBuffer payload = record.record().value();
+        ByteBuffer payload = stored.value();
         return payload == null ? ByteBuffer.allocate(0) : payload;
     }
 
@@ -59,34 +106,34 @@ public final class RunningJob {
 
     /** Returns what the sender has marked the payload as. */
     public JobFormat format() {
-        return JobFormat.of(record.record().headers());
+        return JobFormat.of(stored.headers());
     }
 
     /** Returns the application's own headers. */
     public Map<String, String> headers() {
-        return JobExtras.headersOf(record.record().headers());
+        return JobExtras.headersOf(stored.headers());
     }
 
     /** Returns the batch that counts this job, or the empty string. */
     public String batch() {
-        return BatchHeaders.member(record.record().headers());
+        return BatchHeaders.member(stored.headers());
     }
 
     /** For a completion job, returns how the jobs of its batch ended. */
     public Optional<BatchCounts> batchResult() {
-        return BatchResult.in(record.record().headers())
+        return BatchResult.in(stored.headers())
                 .map(result ->
                         new BatchCounts(result.batch(), 0, result.completed(), result.dead(), result.cancelled()));
     }
 
     /** Returns the number of this attempt, starting at 1. */
     public int attempt() {
-        return record.attempts() + 1;
+        return attempt;
     }
 
     /** Shows up to 500 characters in the job's status. At most one update per second is sent. */
     public void progress(String text) {
-        progress.tell(text);
+        progress.accept(text);
     }
 
     /**
@@ -136,12 +183,12 @@ public final class RunningJob {
 
     /** Returns true once a broker has reported that the job was cancelled or that its lease expired. */
     public boolean lost() {
-        return record.lost();
+        return lost.getAsBoolean();
     }
 
     /** Returns the job's own timeout, or zero. */
     Duration timeout() {
-        return JobEncoding.timeoutOf(record.record().headers());
+        return JobEncoding.timeoutOf(stored.headers());
     }
 
     @Override

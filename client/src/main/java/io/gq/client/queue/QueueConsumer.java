@@ -34,13 +34,16 @@ public final class QueueConsumer implements AutoCloseable {
     private final String queue;
     private final Leases leases;
     private final int concurrency;
+    private final boolean threadPerRecord;
     private volatile @Nullable QueueRun running;
 
-    private QueueConsumer(ClientRuntime runtime, String queue, Leases leases, int concurrency) {
+    private QueueConsumer(
+            ClientRuntime runtime, String queue, Leases leases, int concurrency, boolean threadPerRecord) {
         this.queue = queue;
         this.runtime = runtime;
         this.leases = leases;
         this.concurrency = concurrency;
+        this.threadPerRecord = threadPerRecord;
         runtime.adopt(this);
     }
 
@@ -130,6 +133,7 @@ public final class QueueConsumer implements AutoCloseable {
                 leases,
                 intercepted(handler),
                 concurrency,
+                threadPerRecord,
                 runtime.outside().threads().named("gq-queue-handler"));
         running = started;
         started.run();
@@ -155,6 +159,12 @@ public final class QueueConsumer implements AutoCloseable {
         if (present != null) {
             present.abandon(record);
         }
+    }
+
+    /** Returns true once the shutdown of {@link #run} has interrupted the handlers, whose failures are then not their records' fault. */
+    public boolean aborted() {
+        QueueRun present = running;
+        return present != null && present.aborted();
     }
 
     /** Stops taking records and releases the prefetched ones. Does not block, so a handler may call it. */
@@ -190,6 +200,7 @@ public final class QueueConsumer implements AutoCloseable {
         private Set<String> tags = Set.of();
         private Set<String> types = Set.of();
         private int concurrency = 8;
+        private boolean threadPerRecord;
         private int prefetch = PrefetchSize.ADAPTIVE;
         private Duration blockMax = Duration.ofSeconds(10);
         private Duration queueWait = Duration.ZERO;
@@ -234,6 +245,12 @@ public final class QueueConsumer implements AutoCloseable {
             return this;
         }
 
+        /** Runs each handler on a new thread, so that no thread-local reaches the next record. By default threads are reused. */
+        public Builder threadPerRecord(boolean enabled) {
+            threadPerRecord = enabled;
+            return this;
+        }
+
         /**
          * Sets how many records may be leased before the application is ready for them; 0 disables prefetch. The
          * default adapts to the worker's speed. Prefetched records are released after a second.
@@ -274,7 +291,8 @@ public final class QueueConsumer implements AutoCloseable {
             QueueInfo info = runtime.retry(
                     queueWait, e -> e.code() == ErrorCode.UNKNOWN_QUEUE, () -> calls.find(queue, blockMax));
             QueueSource source = QueueSource.of(runtime, info, name, tags, types);
-            return new QueueConsumer(runtime, queue, new Leases(source, calls, prefetch, concurrency), concurrency);
+            return new QueueConsumer(
+                    runtime, queue, new Leases(source, calls, prefetch, concurrency), concurrency, threadPerRecord);
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 /** Passes a worker's records to a handler, several at a time, and settles each by how the handler ends. */
 final class QueueRun {
@@ -27,20 +28,29 @@ final class QueueRun {
     private final Leases leases;
     private final QueueHandler handler;
     private final ExecutorService threads;
+    private final boolean threadPerRecord;
     private final Set<QueueRecord> active = ConcurrentHashMap.newKeySet();
     private final int activeMax;
     private final CountDownLatch ended = new CountDownLatch(1);
     /** Whether the handlers were interrupted because the worker is shutting down. */
     private volatile boolean aborted;
 
-    QueueRun(QueueConsumer consumer, Leases leases, QueueHandler handler, int concurrency, ThreadFactory factory) {
+    QueueRun(
+            QueueConsumer consumer,
+            Leases leases,
+            QueueHandler handler,
+            int concurrency,
+            boolean threadPerRecord,
+            ThreadFactory factory) {
         this.consumer = consumer;
         this.leases = leases;
         this.handler = handler;
+        this.threadPerRecord = threadPerRecord;
         this.activeMax = concurrency + ABANDONED_MAX;
         // Leases limits the concurrency; the pool has to grow past it to replace abandoned threads.
-        this.threads =
-                new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+        // Without a keep-alive time, no thread waits at the queue for a second task.
+        this.threads = new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, threadPerRecord ? 0 : 10, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     }
 
     void run() {
@@ -74,10 +84,14 @@ final class QueueRun {
 
     private void handleFrom(QueueRecord first) {
         QueueRecord record = first;
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
         try {
             while (record != null) {
                 handle(record);
-                boolean unused = Thread.interrupted(); // an interrupt must not carry over to the next record
+                if (threadPerRecord) {
+                    break;
+                }
+                resetThread(loader);
                 record = leases.exchange(record);
             }
         } finally {
@@ -85,6 +99,13 @@ final class QueueRun {
                 leases.finished(record);
             }
         }
+    }
+
+    /** Keeps what one handler has left on the thread from the next record. Java cannot clear other thread-locals. */
+    private static void resetThread(ClassLoader loader) {
+        boolean unused = Thread.interrupted();
+        Thread.currentThread().setContextClassLoader(loader);
+        MDC.clear();
     }
 
     private void handle(QueueRecord record) {
@@ -96,9 +117,9 @@ final class QueueRun {
             }
         } catch (InterruptedException e) {
             failed(record, e, leases.stopped());
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
+            failed(record, e, aborted); // first, because logging calls the application's code too
             LOG.warn("handler failed record={}", record, e);
-            failed(record, e, aborted);
         } finally {
             active.remove(record);
         }
@@ -131,6 +152,10 @@ final class QueueRun {
         } else {
             LOG.error("too many hung handlers, restart this worker record={} hung={}", record, ABANDONED_MAX);
         }
+    }
+
+    boolean aborted() {
+        return aborted;
     }
 
     boolean awaitEnd(Duration timeout) throws InterruptedException {
