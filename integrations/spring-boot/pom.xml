@@ -11,8 +11,11 @@
   <name>gq-spring-boot-starter</name>
   <description>Background jobs for Spring Boot applications</description>
   <properties>
-    <!-- Spring's BOM is not imported, because it would also manage JUnit. docs/tutorials/jobs-spring.md names this version too. -->
+    <!-- Spring's BOM is not imported, because it would also manage JUnit. The starter is built and tested with Spring Boot 3.5. -->
     <spring-boot.version>3.5.16</spring-boot.version>
+    <!-- For the classes that only Spring Boot 4 loads. docs/tutorials/jobs-spring.md names this version too, and check.sh runs it with both. -->
+    <spring-boot4.version>4.2.1</spring-boot4.version>
+    <jackson3.version>3.1.9</jackson3.version>
     <!-- The versions of that Spring Boot, so that the tests run with the libraries that applications get. -->
     <jackson.version>2.21.4</jackson.version>
     <logback.version>1.5.34</logback.version>
@@ -24,6 +27,11 @@
     <dependency><groupId>io.gq</groupId><artifactId>gq-client</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-json</artifactId><version>${spring-boot.version}</version></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><version>${spring-boot.version}</version><optional>true</optional></dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot4.version}</version><optional>true</optional>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>${spring.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jdbc</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
@@ -45,6 +53,14 @@
           <annotationProcessorPaths combine.children="append">
             <path><groupId>org.springframework.boot</groupId><artifactId>spring-boot-configuration-processor</artifactId><version>${spring-boot.version}</version></path>
           </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Spring Boot 3.5 would load this module's auto-configurations. -->
+          <classpathDependencyExcludes><exclude>org.springframework.boot:spring-boot-health</exclude></classpathDependencyExcludes>
         </configuration>
       </plugin>
     </plugins>

@@ -1,29 +1,31 @@
 package io.gq.spring;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.client.GqClient;
 import io.gq.client.RecordInterceptor;
+import io.gq.client.jobs.JobMiddleware;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.InstantSource;
 import java.util.UUID;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /** Creates the client, the template and the workers. None of them contacts a broker while the application starts. */
 @AutoConfiguration
 @EnableConfigurationProperties(GqProperties.class)
+@Import({Boot3Health.class, Boot4Health.class})
 public final class GqAutoConfiguration {
 
+    /** Lazy, so that a test with {@link InMemoryJobs} connects to nothing. */
     @Bean
+    @Lazy
     @ConditionalOnMissingBean
     GqClient gqClient(GqProperties properties, Environment environment, ObjectProvider<RecordInterceptor> interceptor) {
         GqClient.Builder builder = ClientSetup.builder(properties)
@@ -33,13 +35,14 @@ public final class GqAutoConfiguration {
     }
 
     @Bean
+    @ConditionalOnMissingBean(InMemoryJobs.class)
     JobQueues gqJobQueues(GqClient client, GqProperties properties) {
         return new JobQueues(InstantSource.system(), client, properties);
     }
 
     @Bean
-    JobJson gqJobJson(ObjectMapper mapper) {
-        return new JobJson(mapper);
+    JobJson gqJobJson(ConfigurableListableBeanFactory beans) {
+        return new JobJson(JsonLibraries.find(beans));
     }
 
     @Bean
@@ -49,35 +52,40 @@ public final class GqAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    JobTemplate gqJobTemplate(JobQueues queues, JobJson json, JobObservations observations, GqProperties properties) {
+    JobTemplate gqJobTemplate(
+            ObjectProvider<JobQueues> cluster,
+            ObjectProvider<InMemoryJobs> inMemory,
+            JobJson json,
+            JobObservations observations,
+            GqProperties properties) {
+        InMemoryJobs test = inMemory.getIfAvailable();
+        QueueAccess queues = test == null ? cluster.getObject() : test::queue;
         return new JobTemplate(() -> UUID.randomUUID().toString(), queues, json, observations, properties.queue());
     }
 
     @Bean
-    JobWorkers gqJobWorkers(
-            ConfigurableListableBeanFactory beans,
-            JobQueues queues,
-            JobJson json,
-            JobObservations observations,
-            GqProperties properties) {
-        return new JobWorkers(
-                Thread::new,
-                new HandlerScanner(beans, json, properties.queue()),
-                queues,
-                json,
-                observations,
-                properties);
+    HandlerScanner gqHandlerScanner(ConfigurableListableBeanFactory beans, JobJson json, GqProperties properties) {
+        return new HandlerScanner(beans, json, properties.queue());
     }
 
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
-    static final class Health {
+    @Bean
+    HandlerAdapter gqHandlerAdapter(
+            JobJson json,
+            JobObservations observations,
+            ObjectProvider<JobMiddleware> middleware,
+            ApplicationEventPublisher events) {
+        return new HandlerAdapter(json, observations, middleware, events);
+    }
 
-        @Bean
-        @ConditionalOnEnabledHealthIndicator("gq")
-        @ConditionalOnMissingBean(name = "gqHealthIndicator")
-        HealthIndicator gqHealthIndicator(JobQueues queues, JobWorkers workers, GqProperties properties) {
-            return new GqHealthIndicator(Thread::new, queues, workers, properties.queue());
-        }
+    @Bean
+    @ConditionalOnMissingBean(InMemoryJobs.class)
+    JobWorkers gqJobWorkers(HandlerScanner scanner, HandlerAdapter adapter, JobQueues queues, GqProperties properties) {
+        return new JobWorkers(Thread::new, scanner, adapter, queues, properties);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(InMemoryJobs.class)
+    HealthCheck gqHealthCheck(JobQueues queues, JobWorkers workers, GqProperties properties) {
+        return new HealthCheck(Thread::new, queues, workers, properties.queue());
     }
 }

@@ -1,49 +1,88 @@
 package io.gq.spring;
 
+import io.gq.client.jobs.JobEvent;
 import io.gq.client.jobs.JobFailedException;
+import io.gq.client.jobs.JobHandlers;
+import io.gq.client.jobs.JobMiddleware;
+import io.gq.client.jobs.JobSnoozedException;
 import io.gq.client.jobs.RunningJob;
-import io.gq.core.queue.Settlement;
+import io.gq.core.queue.JobFormat;
+import io.gq.core.queue.JobResult;
 import io.gq.spring.JobObservations.Outcome;
 import io.micrometer.observation.Observation;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ApplicationEventPublisher;
 
-/** Runs an attempt with a handler method, and translates its result or exception for the SDK's worker. */
+/** Turns handler methods into the SDK's handlers, and translates their results and exceptions. */
 final class HandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(HandlerAdapter.class);
 
     private final JobJson json;
     private final JobObservations observations;
-    private final String queue;
+    private final ObjectProvider<JobMiddleware> middleware;
+    private final ApplicationEventPublisher events;
 
-    HandlerAdapter(JobJson json, JobObservations observations, String queue) {
+    HandlerAdapter(
+            JobJson json,
+            JobObservations observations,
+            ObjectProvider<JobMiddleware> middleware,
+            ApplicationEventPublisher events) {
         this.json = json;
         this.observations = observations;
-        this.queue = queue;
+        this.middleware = middleware;
+        this.events = events;
     }
 
-    /** @param aborted whether the shutdown has interrupted the handlers */
-    @Nullable
-    String run(HandlerMethod method, RunningJob job, BooleanSupplier aborted)
+    /**
+     * The application's middleware runs inside the observation, and sees the exceptions as the methods throw them.
+     *
+     * @param aborted whether the shutdown has interrupted the handlers
+     */
+    JobHandlers adapt(Map<String, HandlerMethod> methods, BooleanSupplier aborted) {
+        JobHandlers handlers = JobHandlers.NONE.use((job, next) -> observe(job, () -> next.handle(job), aborted));
+        for (JobMiddleware own : middleware.orderedStream().toList()) {
+            handlers = handlers.use(own);
+        }
+        for (JobEvent.Kind kind : JobEvent.Kind.values()) {
+            handlers = handlers.on(kind, events::publishEvent);
+        }
+        for (Map.Entry<String, HandlerMethod> method : methods.entrySet()) {
+            handlers = handlers.handle(
+                    method.getKey(), job -> result(job, method.getValue().invoke(job)));
+        }
+        return handlers;
+    }
+
+    private @Nullable String observe(RunningJob job, Callable<@Nullable String> attempt, BooleanSupplier aborted)
             throws JobFailedException, InterruptedException {
-        Observation observation = observations.start(queue, job);
+        Observation observation = observations.start(job);
         Outcome outcome = Outcome.COMPLETED;
         try (Observation.Scope scope = observation.openScope()) {
-            return result(job, method.invoke(job, json));
+            return attempt.call();
         } catch (Throwable failure) {
+            List<Throwable> chain = Failures.chain(failure);
+            Optional<JobSnoozedException> snooze = snooze(chain);
+            if (snooze.isPresent()) {
+                outcome = Outcome.SNOOZED;
+                throw snooze.get();
+            }
             observation.error(failure);
             if (aborted.getAsBoolean()) {
                 // Libraries report an interrupt with exceptions of their own, which must not use up an attempt either.
                 outcome = Outcome.INTERRUPTED;
                 throw new InterruptedException("The application is shutting down.");
             }
-            List<Throwable> chain = Failures.chain(failure);
             JobFailedException failed = translate(chain);
             failed.initCause(failure);
             outcome = chain.stream().anyMatch(InterruptedException.class::isInstance)
@@ -54,6 +93,17 @@ final class HandlerAdapter {
             boolean interrupted = job.lost() || Thread.currentThread().isInterrupted();
             observations.end(observation, interrupted ? Outcome.INTERRUPTED : outcome);
         }
+    }
+
+    /** Ignores a snooze that the application has wrapped in a verdict of its own. */
+    private static Optional<JobSnoozedException> snooze(List<Throwable> chain) {
+        return chain.stream()
+                .takeWhile(e -> !(e instanceof PermanentFailureException
+                        || e instanceof RetryAfterException
+                        || e instanceof JobFailedException))
+                .filter(JobSnoozedException.class::isInstance)
+                .map(JobSnoozedException.class::cast)
+                .findFirst();
     }
 
     /** Searches the causes too, because proxies and futures wrap what a handler throws. */
@@ -81,17 +131,23 @@ final class HandlerAdapter {
         }
         try {
             Optional<String> text = json.writeResult(value);
-            if (text.isEmpty()) {
-                LOG.warn("result is larger than 64 KB, completing the job without it queue={} job={}", queue, job.id());
+            if (text.isPresent()) {
+                job.resultFormat(JobFormat.JSON);
+                return text.get();
             }
-            return text.orElse(Settlement.RESULT_DROPPED);
+            LOG.warn(
+                    "result is larger than 64 KB, completing the job without it queue={} job={}",
+                    job.queue(),
+                    job.id());
+            job.dropResult(JobResult.TOO_LARGE);
         } catch (IOException | RuntimeException | Error e) {
             LOG.warn(
                     "result cannot be written as JSON, completing the job without it queue={} job={}",
-                    queue,
+                    job.queue(),
                     job.id(),
                     e);
-            return null;
+            job.dropResult("it cannot be written as JSON: " + Objects.requireNonNullElse(e.getMessage(), e));
         }
+        return null;
     }
 }

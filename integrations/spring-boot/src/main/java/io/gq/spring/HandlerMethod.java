@@ -1,12 +1,12 @@
 package io.gq.spring;
 
-import com.fasterxml.jackson.databind.JavaType;
 import io.gq.client.jobs.BatchCounts;
 import io.gq.client.jobs.RunningJob;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -26,7 +26,8 @@ final class HandlerMethod {
     private final String description;
     private final Object bean;
     private final Method invocable;
-    private final List<JavaType> parameters;
+    private final JobJson json;
+    private final List<Type> parameters;
 
     /**
      * @param bean as other beans see it, which may be a proxy
@@ -36,7 +37,8 @@ final class HandlerMethod {
     HandlerMethod(JobJson json, String beanName, Object bean, Class<?> type, Method method) {
         this.description = type.getSimpleName() + "." + method.getName() + " (bean '" + beanName + "')";
         this.bean = bean;
-        this.parameters = json.parameterTypes(type, method);
+        this.json = json;
+        this.parameters = json.library().parameterTypes(type, method);
         check(type, method);
         try {
             this.invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
@@ -58,7 +60,7 @@ final class HandlerMethod {
             throw unusable("it is asynchronous, so its job would complete before the work is done. "
                     + "Wait for the work in the method, and return the result itself.");
         }
-        long payloads = parameters.stream().filter(HandlerMethod::isPayload).count();
+        long payloads = parameters.stream().filter(this::isPayload).count();
         if (payloads > 1) {
             throw unusable("it has " + payloads + " payload parameters. Combine them in a record; "
                     + "the only other parameters are RunningJob and BatchCounts.");
@@ -75,8 +77,9 @@ final class HandlerMethod {
                 || AnnotatedElementUtils.hasAnnotation(type, Async.class);
     }
 
-    private static boolean isPayload(JavaType parameter) {
-        return !parameter.hasRawClass(RunningJob.class) && !parameter.hasRawClass(BatchCounts.class);
+    private boolean isPayload(Type parameter) {
+        Class<?> raw = json.library().rawClass(parameter);
+        return raw != RunningJob.class && raw != BatchCounts.class;
     }
 
     IllegalStateException unusable(String reason) {
@@ -85,30 +88,34 @@ final class HandlerMethod {
 
     /** Calls the method, and throws whatever it throws. */
     @Nullable
-    Object invoke(RunningJob job, JobJson json) throws Throwable {
+    Object invoke(RunningJob job) throws Exception {
         Object[] arguments =
-                parameters.stream().map(type -> argument(type, job, json)).toArray();
+                parameters.stream().map(type -> argument(type, job)).toArray();
         try {
             return invocable.invoke(bean, arguments);
         } catch (InvocationTargetException e) {
-            throw e.getTargetException();
+            if (e.getTargetException() instanceof Error error) {
+                throw error;
+            }
+            throw e.getTargetException() instanceof Exception thrown ? thrown : e;
         }
     }
 
-    private @Nullable Object argument(JavaType type, RunningJob job, JobJson json) {
-        if (type.hasRawClass(RunningJob.class)) {
+    private @Nullable Object argument(Type type, RunningJob job) {
+        Class<?> raw = json.library().rawClass(type);
+        if (raw == RunningJob.class) {
             return job;
         }
-        if (type.hasRawClass(BatchCounts.class)) {
+        if (raw == BatchCounts.class) {
             return job.batchResult()
                     .orElseThrow(() -> new PermanentFailureException(
                             description + " takes BatchCounts, but the job is not the completion job of a batch."));
         }
         try {
-            return json.readPayload(job.payload(), type);
+            return json.readPayload(job.payload(), job.format(), type);
         } catch (IOException | RuntimeException e) {
             throw new PermanentFailureException(
-                    "The payload cannot be read as " + type.toCanonical() + ": " + e.getMessage(), e);
+                    "The payload cannot be read as " + json.library().describe(type) + ": " + e.getMessage(), e);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.gq.spring;
 
 import io.gq.client.GqException;
-import io.gq.client.jobs.JobQueue;
+import io.gq.client.jobs.JobOperations;
 import io.gq.client.jobs.JobStatus;
 import io.gq.spring.JobResultException.Reason;
 import java.io.IOException;
@@ -15,12 +15,12 @@ import org.springframework.core.ParameterizedTypeReference;
 /** Refers to one job. Thread-safe; calls block and are safe to retry. */
 public final class JobHandle {
 
-    private final JobQueue queue;
+    private final JobOperations queue;
     private final JobJson json;
     private final String id;
     private final @Nullable String key;
 
-    JobHandle(JobQueue queue, JobJson json, String id, @Nullable String key) {
+    JobHandle(JobOperations queue, JobJson json, String id, @Nullable String key) {
         this.queue = queue;
         this.json = json;
         this.id = id;
@@ -69,10 +69,10 @@ public final class JobHandle {
 
     private @Nullable Object read(JobStatus job, Type type) {
         if (job.resultDropped()) {
-            throw failure(Reason.DROPPED, "completed, but its result was larger than 64 KB and was not stored.", null);
+            throw failure(Reason.DROPPED, "completed, but its result was not stored: " + job.droppedReason(), null);
         }
         try {
-            return json.read(job.result(), type);
+            return json.read(job.result(), job.resultFormat(), type);
         } catch (IOException e) {
             throw failure(Reason.UNREADABLE, "completed, but its result is not a " + type.getTypeName() + ".", e);
         }

@@ -1,63 +1,53 @@
 package io.gq.spring;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.node.TextNode;
-import com.fasterxml.jackson.databind.type.TypeBindings;
-import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.gq.client.jobs.NewJob;
+import io.gq.core.queue.JobFormat;
 import io.gq.core.queue.Settlement;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Converts payloads and results by the rules that gq's libraries share in all languages. Thread-safe. */
 final class JobJson {
 
-    /** Decides what is JSON, whatever extensions the application's mapper accepts. */
-    private static final JsonFactory STRICT = new JsonFactory();
+    private final JsonLibrary library;
 
-    private final ObjectMapper mapper;
-
-    JobJson(ObjectMapper mapper) {
-        this.mapper = mapper;
+    JobJson(JsonLibrary library) {
+        this.library = library;
     }
 
-    /** @throws IllegalArgumentException if the value cannot be serialized */
-    byte[] writePayload(@Nullable Object value) {
-        if (value == null) {
-            return new byte[0];
+    JsonLibrary library() {
+        return library;
+    }
+
+    /** @throws IllegalArgumentException if the payload cannot be serialized */
+    NewJob newJob(String id, @Nullable Object payload) {
+        if (payload == null) {
+            return NewJob.of(id, new byte[0]);
         }
-        if (value instanceof byte[] bytes) {
-            return bytes.clone();
+        if (payload instanceof byte[] bytes) {
+            return NewJob.ofBytes(id, bytes.clone());
         }
+        ByteArrayOutputStream json = new ByteArrayOutputStream();
         try {
-            return writer().writeValueAsBytes(withTypeIds(value));
+            library.write(payload, json);
         } catch (IOException e) {
             throw new IllegalArgumentException("The payload cannot be written as JSON: " + e.getMessage(), e);
         }
+        return NewJob.of(id, json.toByteArray()).format(JobFormat.JSON);
     }
 
     /** Returns nothing if the result is larger than a broker stores, without serializing the rest of it. */
     Optional<String> writeResult(Object value) throws IOException {
         ResultBuffer buffer = new ResultBuffer();
         try {
-            writer().writeValue(buffer, withTypeIds(value));
+            library.write(value, buffer);
         } catch (IOException e) {
             if (buffer.overflowed) {
                 return Optional.empty();
@@ -67,29 +57,10 @@ final class JobJson {
         return Optional.of(buffer.bytes.toString(StandardCharsets.UTF_8));
     }
 
-    private Object withTypeIds(Object value) throws IOException {
-        return TypedElement.wrapElements(value, mapper.getSerializerProviderInstance());
-    }
-
-    private ObjectWriter writer() {
-        return mapper.writer().without(SerializationFeature.INDENT_OUTPUT);
-    }
-
-    /** Returns a method's parameter types, with the type variables that a subclass binds replaced at any depth. */
-    List<JavaType> parameterTypes(Class<?> subclass, Method method) {
-        TypeFactory types = mapper.getTypeFactory();
-        TypeBindings bindings = types.constructType(subclass)
-                .findSuperType(method.getDeclaringClass())
-                .getBindings();
-        return Arrays.stream(method.getGenericParameterTypes())
-                .map(parameter -> types.resolveMemberType(parameter, bindings))
-                .toList();
-    }
-
     @Nullable
-    Object readPayload(ByteBuffer payload, Type declared) throws IOException {
-        JavaType type = mapper.constructType(declared);
-        if (type.hasRawClass(byte[].class)) {
+    Object readPayload(ByteBuffer payload, JobFormat format, Type type) throws IOException {
+        Class<?> raw = library.rawClass(type);
+        if (raw == byte[].class || (raw == Object.class && format == JobFormat.BYTES)) {
             return bytes(payload);
         }
         try {
@@ -98,43 +69,47 @@ final class JobJson {
                             .newDecoder()
                             .decode(payload.duplicate())
                             .toString(),
+                    format,
                     type);
         } catch (CharacterCodingException e) {
-            if (type.isJavaLangObject()) {
+            if (raw == Object.class && format == JobFormat.UNMARKED) {
                 return bytes(payload);
             }
             throw new IOException("It is not UTF-8; declare the parameter as byte[].", e);
         }
     }
 
-    /** Reads JSON. An empty text is null, and other text is a string, because the CLI stores strings without quotes. */
+    /** A type that cannot hold any string, such as a number or a record, also accepts its JSON when that is marked as text. */
     @Nullable
-    Object read(String text, Type type) throws IOException {
-        JavaType target = mapper.constructType(type);
-        ObjectReader reader = mapper.readerFor(target).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-        if (target.isPrimitive()) {
-            reader = reader.with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+    Object read(String text, JobFormat format, Type type) throws IOException {
+        return switch (format) {
+            case JSON -> library.read(text, type);
+            case TEXT, BYTES -> readText(text, type);
+            case UNMARKED -> guess(text, type);
+        };
+    }
+
+    private @Nullable Object readText(String text, Type type) throws IOException {
+        if (library.rawClass(type).isAssignableFrom(String.class)) {
+            return text;
         }
+        return library.holdsText(type) ? library.read(library.quote(text), type) : guess(text, type);
+    }
+
+    /** An empty text is null, and other text that is not JSON is a string. */
+    private @Nullable Object guess(String text, Type type) throws IOException {
         try {
-            return reader.readValue(text.isEmpty() ? "null" : text);
+            return library.read(text.isEmpty() ? "null" : text, type);
         } catch (IOException asJson) {
-            if (text.isEmpty() || isJson(text)) {
+            if (text.isEmpty() || library.isJson(text)) {
                 throw asJson;
             }
             try {
-                return reader.readValue(TextNode.valueOf(text));
+                return library.read(library.quote(text), type);
             } catch (IOException asString) {
                 asJson.addSuppressed(asString);
                 throw asJson;
             }
-        }
-    }
-
-    private static boolean isJson(String text) throws IOException {
-        try (JsonParser parser = STRICT.createParser(text)) {
-            return parser.nextToken() != null && parser.skipChildren().nextToken() == null;
-        } catch (JsonParseException e) {
-            return false;
         }
     }
 

@@ -23,6 +23,7 @@ final class JobObservations {
         FAILED,
         /** It failed permanently. */
         REJECTED,
+        SNOOZED,
         /** It timed out, was cancelled, or outlasted the drain timeout. */
         INTERRUPTED
     }
@@ -56,7 +57,8 @@ final class JobObservations {
     }
 
     /** Starts the observation of an attempt, which {@link #end} stops. */
-    Observation start(String queue, RunningJob job) {
+    Observation start(RunningJob job) {
+        String queue = job.queue();
         ReceiverContext<RunningJob> context =
                 new ReceiverContext<>((carrier, name) -> carrier.headers().get(name), Kind.CONSUMER);
         context.setCarrier(job);

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Shares one {@link JobQueue} for each name, and creates the queues that are missing. Thread-safe. */
-final class JobQueues implements AutoCloseable {
+final class JobQueues implements QueueAccess, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobQueues.class);
     private static final int PARTITIONS = 6;
@@ -45,13 +45,13 @@ final class JobQueues implements AutoCloseable {
         }
     }
 
-    /** Returns a queue without contacting a broker. */
-    JobQueue get(String name) {
+    @Override
+    public JobQueue get(String name) {
         return queues.computeIfAbsent(name, key -> client.jobs(key).within(properties.callTimeout()));
     }
 
-    /** Returns a queue that existed a moment ago. */
-    JobQueue existing(String name) {
+    @Override
+    public JobQueue existing(String name) {
         Instant last = checked.get(name);
         boolean recent =
                 last != null && Duration.between(last, clock.instant()).abs().compareTo(RECHECK) < 0;

@@ -14,7 +14,7 @@ public final class JobResultException extends RuntimeException {
         CANCELLED,
         /** The job was never enqueued, or the queue no longer remembers how it ended. */
         UNKNOWN,
-        /** The job completed, but its result was larger than 64 KB. */
+        /** The job completed, but its result was larger than 64 KB or could not be serialized. The message has the reason. */
         DROPPED,
         /** The job completed, but its result does not fit the requested type. */
         UNREADABLE

@@ -4,8 +4,10 @@ import io.gq.client.GqException;
 import io.gq.client.jobs.EnqueueCounts;
 import io.gq.client.jobs.JobBatch;
 import io.gq.client.jobs.JobQueue;
+import io.gq.client.jobs.JobTypeConflictException;
 import io.gq.client.jobs.NewJob;
 import io.gq.client.schedule.Schedules;
+import io.gq.core.record.BatchHeaders;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Collection;
@@ -23,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class JobTemplate {
 
     private final Supplier<String> ids;
-    private final JobQueues queues;
+    private final QueueAccess queues;
     private final JobJson json;
     private final JobObservations observations;
     private final String queue;
 
-    JobTemplate(Supplier<String> ids, JobQueues queues, JobJson json, JobObservations observations, String queue) {
+    JobTemplate(Supplier<String> ids, QueueAccess queues, JobJson json, JobObservations observations, String queue) {
         this.ids = ids;
         this.queues = queues;
         this.json = json;
@@ -54,7 +56,7 @@ public final class JobTemplate {
      * @throws IllegalArgumentException if the payload cannot be serialized
      */
     public NewJob newJob(String type, @Nullable Object payload, String id) {
-        return NewJob.of(id, json.writePayload(payload)).type(type);
+        return json.newJob(id, payload).type(type);
     }
 
     /** Enqueues a job with a random id and no options. Calling it again enqueues another job. */
@@ -62,13 +64,21 @@ public final class JobTemplate {
         return enqueue(newJob(type, payload));
     }
 
-    /** Enqueues a job, unless the queue already knows its key and id. */
+    /**
+     * Enqueues a job, unless the queue already knows its key and id.
+     *
+     * @throws JobTypeConflictException if it knows them as a job of another type
+     */
     public JobHandle enqueue(NewJob job) {
         enqueueAll(List.of(job));
         return job(job.id(), job.key() == null ? job.id() : job.key());
     }
 
-    /** Enqueues jobs in few requests. After a failure some of them may be stored, and it is safe to send all of them again. */
+    /**
+     * Enqueues jobs in few requests. After a failure some of them may be stored, and it is safe to send all of them again.
+     *
+     * @throws JobTypeConflictException for the first job that is known with another type, after all others were enqueued
+     */
     public EnqueueCounts enqueueAll(Collection<NewJob> jobs) {
         return observations.enqueue(
                 queue, jobs, traced -> queues.existing(queue).submitAll(traced));
@@ -81,7 +91,7 @@ public final class JobTemplate {
      * @return the completion job
      */
     public JobHandle enqueueBatch(String name, Collection<NewJob> jobs, NewJob completion) {
-        JobBatch batch = queues.get(queue).batch(name);
+        String completionId = BatchHeaders.completionId(BatchHeaders.checkName(name));
         if (completion.key() != null
                 || !completion.delay().isZero()
                 || completion.runAt().isPresent()) {
@@ -89,8 +99,9 @@ public final class JobTemplate {
             throw new IllegalArgumentException("A completion job can have no key, delay or run time.");
         }
         enqueueAll(jobs.stream().map(job -> job.batch(name)).toList());
-        observations.enqueue(queue, List.of(completion), traced -> batch.seal(traced.get(0)));
-        return job(batch.completionId(), batch.completionId());
+        observations.enqueue(
+                queue, List.of(completion), traced -> queues.get(queue).seal(name, traced.get(0)));
+        return job(completionId, completionId);
     }
 
     /**
@@ -121,8 +132,15 @@ public final class JobTemplate {
         return new JobHandle(queues.get(queue), json, id, key);
     }
 
-    /** Returns the SDK's view of the queue, to list and retry jobs or fill a batch in steps. Do not close it. */
+    /**
+     * Returns the SDK's view of the queue, to list and retry jobs or fill a batch in steps. Do not close it.
+     *
+     * @throws IllegalStateException in a test with {@link InMemoryJobs}
+     */
     public JobQueue operations() {
-        return queues.existing(queue);
+        if (queues.existing(queue) instanceof JobQueue real) {
+            return real;
+        }
+        throw new IllegalStateException("JobTemplate.operations() needs a broker, and this test uses InMemoryJobs.");
     }
 }

@@ -30,8 +30,7 @@ final class JobWorkers implements SmartInitializingSingleton, SmartLifecycle {
     private final ThreadFactory threads;
     private final HandlerScanner scanner;
     private final JobQueues queues;
-    private final JobJson json;
-    private final JobObservations observations;
+    private final HandlerAdapter adapter;
     private final GqProperties properties;
     private volatile Map<String, Map<String, HandlerMethod>> handlers = Map.of();
     private volatile List<QueueRunner> runners = List.of();
@@ -44,15 +43,13 @@ final class JobWorkers implements SmartInitializingSingleton, SmartLifecycle {
     JobWorkers(
             ThreadFactory threads,
             HandlerScanner scanner,
+            HandlerAdapter adapter,
             JobQueues queues,
-            JobJson json,
-            JobObservations observations,
             GqProperties properties) {
         this.threads = threads;
         this.scanner = scanner;
         this.queues = queues;
-        this.json = json;
-        this.observations = observations;
+        this.adapter = adapter;
         this.properties = properties;
     }
 
@@ -73,7 +70,6 @@ final class JobWorkers implements SmartInitializingSingleton, SmartLifecycle {
         handlers.forEach((queue, methods) -> {
             GqProperties.Worker settings = properties.workerOf(queue);
             if (settings.enabled()) {
-                HandlerAdapter adapter = new HandlerAdapter(json, observations, queue);
                 started.add(new QueueRunner(threads, queues, adapter, queue, methods, settings));
             }
         });

@@ -141,12 +141,13 @@ final class QueueRunner {
                 .worker()
                 .concurrency(settings.concurrency())
                 .timeout(settings.timeout())
-                .tags(settings.tags());
+                .tags(settings.tags())
+                .threadPerAttempt(true)
+                .handlers(adapter.adapt(handlers, () -> aborted));
         queues.checkReadable(queue);
         if (settings.prefetch() != null) {
             builder.prefetch(settings.prefetch());
         }
-        handlers.forEach((type, method) -> builder.handle(type, job -> adapter.run(method, job, () -> aborted)));
         return builder.build();
     }
 

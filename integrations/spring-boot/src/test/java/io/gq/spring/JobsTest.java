@@ -16,14 +16,17 @@ import io.gq.client.jobs.BatchCounts;
 import io.gq.client.jobs.EnqueueCounts;
 import io.gq.client.jobs.JobFailedException;
 import io.gq.client.jobs.JobQueue;
+import io.gq.client.jobs.JobSnoozedException;
 import io.gq.client.jobs.JobState;
 import io.gq.client.jobs.JobStatus;
+import io.gq.client.jobs.JobTypeConflictException;
 import io.gq.client.jobs.JobWorker;
 import io.gq.client.jobs.NewJob;
 import io.gq.client.jobs.RunningJob;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.schedule.Schedules.Overlap;
 import io.gq.core.ErrorCode;
+import io.gq.core.queue.JobFormat;
 import io.gq.junit.GqBroker;
 import io.gq.spring.JobResultException.Reason;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -44,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -152,7 +156,10 @@ class JobsTest {
     @EnableAutoConfiguration
     @Import({FirstOrder.class, Ledger.class, Observer.class})
     static class Shop {
+        private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
+
         private final Tracer tracer;
+        private final AtomicInteger snoozes = new AtomicInteger();
 
         Shop(Tracer tracer) {
             this.tracer = tracer;
@@ -189,6 +196,22 @@ class JobsTest {
                 case "later" -> throw new RetryAfterException(Duration.ofDays(4_000), "come back later");
                 default -> throw new IOException("mail server down", new IllegalStateException("no route"));
             }
+        }
+
+        @JobHandler("poll")
+        int poll(RunningJob job) {
+            if (snoozes.incrementAndGet() < 3) {
+                throw new CompletionException(new JobSnoozedException(Duration.ofMillis(1)));
+            }
+            return job.attempt();
+        }
+
+        @JobHandler(value = "tenant", queue = "single")
+        @Nullable
+        String tenant(String next) {
+            String found = TENANT.get();
+            TENANT.set(next);
+            return found;
         }
 
         @JobHandler("repeat")
@@ -235,6 +258,7 @@ class JobsTest {
                 "--gq.bootstrap=" + broker.bootstrap(),
                 "--gq.queues.slow.timeout=200ms",
                 "--gq.queues.slow.tags=gpu",
+                "--gq.queues.single.concurrency=1",
                 "--spring.application.name=shop",
                 "--spring.jackson.property-naming-strategy=SNAKE_CASE",
                 "--spring.main.banner-mode=off");
@@ -292,7 +316,7 @@ class JobsTest {
                 .isEqualTo("Order");
     }
 
-    /** The CLI stores a string payload without its quotes, and other JSON as it was written. */
+    /** The CLI of 0.4.0 stores a string payload without its quotes, and other JSON as it was written. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ada              | "ada"
@@ -303,12 +327,52 @@ class JobsTest {
             null             | ''
             ''               | ''
             """)
-    void shouldRunJobsAsTheCliWritesThem(String payload, String result) {
-        JobHandle job = jobs.enqueue(NewJob.ofText("cli " + payload, payload).type("echo"));
+    void shouldGuessTheFormatOfAnUnmarkedPayload(String payload, String result) {
+        JobHandle job = jobs.enqueue(NewJob.ofText("cli " + payload, payload)
+                .format(JobFormat.UNMARKED)
+                .type("echo"));
 
         assertThat(ended(job))
                 .extracting(JobStatus::state, JobStatus::result)
                 .containsExactly(JobState.COMPLETED, result);
+    }
+
+    @Test
+    void shouldKeepTextAStringInPayloadsAndResults() {
+        assertThat(jobs.enqueue(NewJob.ofText("postcode", "10115").type("echo")).await(Object.class, PATIENCE))
+                .isEqualTo("10115");
+
+        JobTemplate texts = jobs.queue("texts");
+        JobHandle job = texts.enqueue("", null);
+        try (JobWorker sdk =
+                texts.operations().worker().handle(running -> "10115").build()) {
+            sdk.runUntilEmpty();
+        }
+        assertThat(job.await(Object.class, PATIENCE)).isEqualTo("10115");
+        assertThat(job.await(int.class, PATIENCE)).isEqualTo(10115);
+    }
+
+    @Test
+    void shouldRejectAKnownIdWithAnotherType() {
+        jobs.enqueue(jobs.newJob("echo", 1, "order-1"));
+
+        assertThatExceptionOfType(JobTypeConflictException.class)
+                .isThrownBy(() -> jobs.enqueue(jobs.newJob("repeat", 1, "order-1")));
+    }
+
+    @Test
+    void shouldSnoozeWithoutUsingAnAttempt() {
+        assertThat(jobs.enqueue(jobs.newJob("poll", null).attemptsMax(1)).await(int.class, PATIENCE))
+                .isOne();
+        assertThat(runs("poll", "snoozed")).isEqualTo(2);
+    }
+
+    @Test
+    void shouldStartEachAttemptWithoutTheThreadLocalsOfAnother() {
+        for (String tenant : List.of("acme", "globex", "initech")) {
+            assertThat(jobs.queue("single").enqueue("tenant", tenant).await(String.class, PATIENCE))
+                    .isNull();
+        }
     }
 
     @Test
@@ -441,8 +505,9 @@ class JobsTest {
         JobHandle opaque = jobs.enqueue("opaque", null);
 
         assertThat(jobs.enqueue("repeat", 65_534).await(String.class, PATIENCE)).hasSize(65_534);
-        failureOf(large, Reason.DROPPED);
-        assertThat(opaque.await(Object.class, PATIENCE)).isNull();
+        assertThat(failureOf(large, Reason.DROPPED)).hasMessageContaining("larger than 64 KB");
+        assertThat(failureOf(opaque, Reason.DROPPED))
+                .hasMessageContaining("cannot be written as JSON", "java.lang.Object");
         assertThat(List.of(ended(large), ended(opaque)))
                 .allMatch(job -> job.state() == JobState.COMPLETED && job.attempts() == 1);
     }
@@ -584,6 +649,6 @@ class JobsTest {
         assertThat(await().atMost(PATIENCE)
                         .until(indicator::health, health -> health.getStatus().equals(Status.UP))
                         .getDetails())
-                .isEqualTo(Map.of("workers", Map.of("jobs", "running", "slow", "running")));
+                .isEqualTo(Map.of("workers", Map.of("jobs", "running", "slow", "running", "single", "running")));
     }
 }

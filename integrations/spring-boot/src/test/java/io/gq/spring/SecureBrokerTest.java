@@ -9,6 +9,7 @@ import io.gq.client.ClientTls;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
+import io.gq.client.jobs.NewJob;
 import io.gq.core.security.Acl;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
@@ -156,8 +157,11 @@ class SecureBrokerTest {
     void shouldEnqueueWithoutPermissionToReadOrCreate() {
         application("gq.user=web", "gq.password=" + PASSWORD).run(context -> {
             JobTemplate jobs = context.getBean(JobTemplate.class);
+            NewJob job = jobs.newJob("other", 1);
 
-            assertThat(jobs.enqueueAll(List.of(jobs.newJob("other", 1))).added())
+            assertThat(jobs.enqueueAll(List.of(job)).added()).isOne();
+            assertThat(jobs.enqueueAll(List.of(job.type("another"))).known())
+                    .as("the user cannot look up the known job's type")
                     .isOne();
             assertThat(context.getBean(HealthIndicator.class).health().getStatus())
                     .isEqualTo(Status.UP);

@@ -1,5 +1,6 @@
 package io.gq.spring;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -8,11 +9,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
 
 /** Is up if the leaders of the queue's partitions respond and accept the credentials, and every worker is running. */
-final class GqHealthIndicator implements HealthIndicator {
+final class HealthCheck {
 
     private static final int TIMEOUT_SECONDS = 5;
 
@@ -21,20 +20,24 @@ final class GqHealthIndicator implements HealthIndicator {
     private final JobWorkers workers;
     private final String queue;
 
-    GqHealthIndicator(ThreadFactory threads, JobQueues queues, JobWorkers workers, String queue) {
+    /** What both versions of Spring Boot report, each with classes of its own. */
+    record Report(String status, Map<String, Object> details) {}
+
+    HealthCheck(ThreadFactory threads, JobQueues queues, JobWorkers workers, String queue) {
         this.threads = threads;
         this.queues = queues;
         this.workers = workers;
         this.queue = queue;
     }
 
-    @Override
-    public Health health() {
+    Report run() {
         Map<String, String> states = workers.states();
-        Health.Builder health =
-                states.values().stream().allMatch(QueueRunner.RUNNING::equals) ? Health.up() : Health.down();
-        problem().ifPresent(error -> health.down().withDetail("error", error));
-        return health.withDetail("workers", states).build();
+        Optional<String> problem = problem();
+        Map<String, Object> details = new LinkedHashMap<>();
+        problem.ifPresent(error -> details.put("error", error));
+        details.put("workers", states);
+        boolean up = problem.isEmpty() && states.values().stream().allMatch(QueueRunner.RUNNING::equals);
+        return new Report(up ? "UP" : "DOWN", details);
     }
 
     /** Probes on another thread, because a hung leader holds a request for the client's whole request timeout. */
