@@ -109,11 +109,19 @@ final class JobSearch {
 
     private void add(Job job) {
         jobs.add(job);
-        bytesLeft -=
-                bytes(job.id(), job.key(), job.type(), job.worker(), job.progress(), job.batch(), job.afterBatch(), job.droppedReason());
+        bytesLeft -= bytes(
+                job.id(),
+                job.key(),
+                job.type(),
+                job.worker(),
+                job.progress(),
+                job.batch(),
+                job.afterBatch(),
+                job.droppedReason());
         bytesLeft -= job.payload() == null ? 0 : job.payload().remaining();
         for (RecordHeader header : job.headers()) {
-            bytesLeft -= bytes(header.key()) + (header.value() == null ? 0 : header.value().remaining());
+            bytesLeft -= bytes(header.key())
+                    + (header.value() == null ? 0 : header.value().remaining());
         }
         for (Attempt attempt : job.history()) {
             bytesLeft -= bytes(attempt.worker(), attempt.text());

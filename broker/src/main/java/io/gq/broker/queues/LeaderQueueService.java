@@ -244,7 +244,8 @@ final class LeaderQueueService implements QueueService {
                 () -> {
                     JobLookup lookup = led.reader().jobs();
                     List<@Nullable String> types = new ArrayList<>();
-                    jobs.forEach(job -> types.add(lookup.otherType(job.id(), job.key(), job.type()).orElse(null)));
+                    jobs.forEach(job -> types.add(
+                            lookup.otherType(job.id(), job.key(), job.type()).orElse(null)));
                     return types;
                 },
                 env.reads());

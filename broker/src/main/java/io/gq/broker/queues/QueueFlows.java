@@ -28,6 +28,9 @@ final class QueueFlows {
         QueueDepth depth = leader.depth();
         long dead = depth.buried() + depth.dying();
         long ended = depth.acknowledged() + dead;
-        return new FlowHistory.Counts(ended + depth.ready() + depth.leased() + depth.waiting(), ended, leader.work().plus(new QueueWork((double) dead, 0, 0, 0, 0)));
+        return new FlowHistory.Counts(
+                ended + depth.ready() + depth.leased() + depth.waiting(),
+                ended,
+                leader.work().plus(new QueueWork((double) dead, 0, 0, 0, 0)));
     }
 }

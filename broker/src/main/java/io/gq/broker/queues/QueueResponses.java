@@ -228,11 +228,12 @@ final class QueueResponses {
         QueueWorkersResponse.Builder response = QueueWorkersResponse.newBuilder()
                 .addAllPartitions(page.partitions())
                 .setMore(page.more());
-        page.unmatched().forEach(group -> response.addUnmatchedBuilder()
-                .setType(group.type())
-                .addAllTags(group.tags())
-                .setJobs(group.jobs())
-                .setAtLeast(group.atLeast()));
+        page.unmatched()
+                .forEach(group -> response.addUnmatchedBuilder()
+                        .setType(group.type())
+                        .addAllTags(group.tags())
+                        .setJobs(group.jobs())
+                        .setAtLeast(group.atLeast()));
         for (QueueService.Worker worker : page.workers()) {
             QueueWorker.Builder info = response.addWorkersBuilder()
                     .setName(worker.name())

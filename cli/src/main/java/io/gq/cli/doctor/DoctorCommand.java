@@ -40,7 +40,9 @@ public final class DoctorCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         Survey brokers = ClientSurvey.collect(client.admin().within(limit), common.bootstrapAddresses());
         Survey survey = brokers.withUnmatchedJobs(
-                brokers.hasAllLeaders() ? ClientSurvey.unmatchedJobs(client.queues().within(limit)) : Optional.empty());
+                brokers.hasAllLeaders()
+                        ? ClientSurvey.unmatchedJobs(client.queues().within(limit))
+                        : Optional.empty());
         DoctorOutput output = new DoctorOutput(DoctorReport.of(survey, () -> {
             SecurityStatus status = client.security().within(limit).status();
             return new SecurityAdminService.Status(status.mode(), status.configuredMode(), status.exposedListeners());

@@ -95,7 +95,9 @@ final class JobStatusCommand extends ClientCommand {
                 .with("delayed", delayed)
                 .with("cancelled", depth.cancelled())
                 .with("paused", queue.paused())
-                .with("unmatched", unmatched.stream().map(JobStatusCommand::json).toList());
+                .with(
+                        "unmatched",
+                        unmatched.stream().map(JobStatusCommand::json).toList());
         Table table = new Table(
                 "PENDING", "IN FLIGHT", "WAITING TO RETRY", "COMPLETED", "DEAD LETTERS", "DELAYED", "CANCELLED");
         table.row(

@@ -71,7 +71,11 @@ final class JobText {
                 .with("result", job.result().isEmpty() || job.resultDropped() ? null : job.result())
                 .with("partition", job.partition())
                 .with("offset", job.offset())
-                .with("history", job.history().stream().map(attempt -> json(job, attempt)).toList())
+                .with(
+                        "history",
+                        job.history().stream()
+                                .map(attempt -> json(job, attempt))
+                                .toList())
                 .with("key", job.key())
                 .with("type", job.type().isEmpty() ? null : job.type())
                 .with("dead_letter", job.letter().orElse(null))
@@ -131,10 +135,11 @@ final class JobText {
         text.append(job.type().isEmpty() ? "" : "type: " + oneLine(job.type()) + "\n");
         text.append(job.priority() == 0 ? "" : "priority: " + job.priority() + "\n");
         text.append(job.batch().isEmpty() ? "" : "batch: " + job.batch() + "\n");
-        options(job.options()).forEach((name, value) -> text.append(name)
-                .append(": ")
-                .append(oneLine(shortened(value.toString(), PAYLOAD_SHOWN_MAX)))
-                .append('\n'));
+        options(job.options())
+                .forEach((name, value) -> text.append(name)
+                        .append(": ")
+                        .append(oneLine(shortened(value.toString(), PAYLOAD_SHOWN_MAX)))
+                        .append('\n'));
         job.enqueued().ifPresent(time -> text.append("enqueued: ").append(time).append('\n'));
         job.started().ifPresent(time -> text.append("started: ").append(time).append('\n'));
         job.ended().ifPresent(time -> text.append("ended: ").append(time).append('\n'));

@@ -61,8 +61,7 @@ final class WaitJobCommand extends ClientCommand {
                 common.remark(
                         terminal,
                         JobText.oneLine(
-                                "Job '" + id
-                                        + "' completed, but its result was not stored: " + job.droppedReason()));
+                                "Job '" + id + "' completed, but its result was not stored: " + job.droppedReason()));
             }
             if (job.state() != JobState.COMPLETED) {
                 common.remark(terminal, JobText.text(job).stripTrailing());

@@ -105,7 +105,9 @@ final class JobLookup {
         return new Pages<JobStatus, Long>(0L, offset -> {
                     JobsResponse response = page(request, partition, offset);
                     return new Pages.Page<>(
-                            response.getJobsList().stream().map(JobLookup::status).toList(),
+                            response.getJobsList().stream()
+                                    .map(JobLookup::status)
+                                    .toList(),
                             response.getNextOffsetsMap().get(partition));
                 })
                 .stream().toList();
@@ -259,7 +261,8 @@ final class JobLookup {
         return job.getHeadersCount() == 0
                 ? JobOptions.NONE
                 : JobOptions.of(job.getHeadersList().stream()
-                        .map(header -> new RecordHeader(header.getKey(), header.getValue().asReadOnlyByteBuffer()))
+                        .map(header -> new RecordHeader(
+                                header.getKey(), header.getValue().asReadOnlyByteBuffer()))
                         .toList());
     }
 

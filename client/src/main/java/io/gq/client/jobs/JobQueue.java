@@ -175,7 +175,8 @@ public final class JobQueue implements AutoCloseable {
     EnqueueResult seal(String batch, NewJob completion) {
         ProducerRecord record = completion.completionRecord(name, batch);
         requireBatches();
-        return Futures.join(send(record, written -> CompletableFuture.completedFuture(EnqueueResult.KNOWN)), "seal batch " + batch);
+        return Futures.join(
+                send(record, written -> CompletableFuture.completedFuture(EnqueueResult.KNOWN)), "seal batch " + batch);
     }
 
     BatchCounts counts(String batch) {
@@ -186,7 +187,9 @@ public final class JobQueue implements AutoCloseable {
     }
 
     private CompletableFuture<EnqueueResult> send(NewJob job, boolean replace) {
-        return send(record(job, replace), written -> knownTypes.check(job, written.topicPartition().partition()));
+        return send(
+                record(job, replace),
+                written -> knownTypes.check(job, written.topicPartition().partition()));
     }
 
     private CompletableFuture<EnqueueResult> send(

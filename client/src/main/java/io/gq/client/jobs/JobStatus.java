@@ -106,7 +106,31 @@ public record JobStatus(
             Optional<Instant> ended,
             String batch,
             String afterBatch) {
-        this(id, state, partition, offset, attempts, worker, due, history, result, progress, key, type, priority, retryAt, payload, letter, enqueued, started, ended, batch, afterBatch, JobFormat.UNMARKED, "", JobOptions.NONE);
+        this(
+                id,
+                state,
+                partition,
+                offset,
+                attempts,
+                worker,
+                due,
+                history,
+                result,
+                progress,
+                key,
+                type,
+                priority,
+                retryAt,
+                payload,
+                letter,
+                enqueued,
+                started,
+                ended,
+                batch,
+                afterBatch,
+                JobFormat.UNMARKED,
+                "",
+                JobOptions.NONE);
     }
 
     /** Creates the status of a job without times or a batch. */

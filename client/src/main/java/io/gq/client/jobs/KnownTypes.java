@@ -56,7 +56,12 @@ final class KnownTypes {
         this.lookup = lookup;
         this.deniedUntil = nanoTime.getAsLong();
         this.executor = new ThreadPoolExecutor(
-                0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), outside.threads().named("gq-jobs-known"));
+                0,
+                1,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                outside.threads().named("gq-jobs-known"));
     }
 
     /** Returns a future that completes with KNOWN, or fails with {@link JobTypeConflictException} or the failure of the lookup. */
@@ -120,7 +125,8 @@ final class KnownTypes {
     /** Completes the checks whose jobs it finds, and returns the others. */
     private List<Check> compare(int partition, @Nullable String key, List<Check> checks) {
         Map<Identity, String> types = new HashMap<>();
-        for (JobStatus job : lookup.inPartition(partition, checks.stream().map(Check::id).collect(toSet()), key)) {
+        for (JobStatus job :
+                lookup.inPartition(partition, checks.stream().map(Check::id).collect(toSet()), key)) {
             types.put(new Identity(key == null ? job.key() : key, job.id()), job.type());
         }
         List<Check> missing = new ArrayList<>();

@@ -78,7 +78,22 @@ public record NewJob(
             Optional<Instant> runAt,
             Map<String, String> headers,
             String batch) {
-        this(id, payload, type, key, timeout, delay, priority, attemptsMax, tags, runAt, headers, batch, JobFormat.UNMARKED, List.of(), Duration.ZERO);
+        this(
+                id,
+                payload,
+                type,
+                key,
+                timeout,
+                delay,
+                priority,
+                attemptsMax,
+                tags,
+                runAt,
+                headers,
+                batch,
+                JobFormat.UNMARKED,
+                List.of(),
+                Duration.ZERO);
     }
 
     /** Creates a job without a run time, headers or a batch. */
@@ -213,14 +228,32 @@ public record NewJob(
     private NewJob copy(Consumer<Draft> change) {
         Draft draft = new Draft();
         change.accept(draft);
-        return new NewJob(draft.id, payload, draft.type, draft.key, draft.timeout, draft.delay, draft.priority, draft.attemptsMax, draft.tags, draft.runAt, draft.headers, draft.batch, draft.format, draft.backoff, draft.timeToLive);
+        return new NewJob(
+                draft.id,
+                payload,
+                draft.type,
+                draft.key,
+                draft.timeout,
+                draft.delay,
+                draft.priority,
+                draft.attemptsMax,
+                draft.tags,
+                draft.runAt,
+                draft.headers,
+                draft.batch,
+                draft.format,
+                draft.backoff,
+                draft.timeToLive);
     }
 
     /** The components of a copy, which start with the values of the original. */
     private final class Draft {
         String id = id();
         String type = type();
-        @Nullable String key = key();
+
+        @Nullable
+        String key = key();
+
         Duration timeout = timeout();
         Duration delay = delay();
         int priority = priority();

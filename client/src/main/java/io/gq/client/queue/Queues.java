@@ -224,7 +224,10 @@ public final class Queues {
         List<UnmatchedJobs> parts = leaders(describe(name))
                 .all(
                         QueuesGrpc.getWorkersMethod(),
-                        QueueWorkersRequest.newBuilder().setQueue(name).setMax(1).build(),
+                        QueueWorkersRequest.newBuilder()
+                                .setQueue(name)
+                                .setMax(1)
+                                .build(),
                         QueueWorkersResponse::getPartitionsList)
                 .stream()
                 .flatMap(response -> response.getUnmatchedList().stream())

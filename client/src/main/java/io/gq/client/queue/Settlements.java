@@ -190,7 +190,13 @@ final class Settlements {
     }
 
     CompletableFuture<Void> complete(QueueRecord record, JobResult result) {
-        return submit(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, record, Duration.ZERO, result.text(), result.kind(), failure -> {});
+        return submit(
+                SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE,
+                record,
+                Duration.ZERO,
+                result.text(),
+                result.kind(),
+                failure -> {});
     }
 
     /** Acknowledges a record and only logs a failure. Unlike a callback on the result, that lets the broker defer it. */
@@ -209,7 +215,12 @@ final class Settlements {
     }
 
     private CompletableFuture<Void> submit(
-            SettlementKind kind, QueueRecord record, Duration delay, String cause, JobResult.Kind resultKind, Consumer<Throwable> onFailure) {
+            SettlementKind kind,
+            QueueRecord record,
+            Duration delay,
+            String cause,
+            JobResult.Kind resultKind,
+            Consumer<Throwable> onFailure) {
         return submit(
                 kind,
                 record.record().partition(),
@@ -225,7 +236,17 @@ final class Settlements {
 
     /** Submits a settlement whose failure is harmless, because the expiry of the lease redelivers the record. */
     void submitQuietly(SettlementKind kind, int partition, long offset, long token, String cause) {
-        var unused = submit(kind, partition, offset, token, Duration.ZERO, cause, JobResult.Kind.UNMARKED, source.lease(), false, failure -> {});
+        var unused = submit(
+                kind,
+                partition,
+                offset,
+                token,
+                Duration.ZERO,
+                cause,
+                JobResult.Kind.UNMARKED,
+                source.lease(),
+                false,
+                failure -> {});
     }
 
     private CompletableFuture<Void> submit(

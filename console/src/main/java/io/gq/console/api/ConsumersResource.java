@@ -90,7 +90,9 @@ record ConsumersResource(Cluster cluster, Membership membership, Logs logs, Reco
     }
 
     private static long bytes(List<GroupPoll.Item> items) {
-        return items.stream().mapToLong(item -> size(item.key()) + size(item.value())).sum();
+        return items.stream()
+                .mapToLong(item -> size(item.key()) + size(item.value()))
+                .sum();
     }
 
     private static long size(@Nullable Bytes bytes) {

@@ -55,7 +55,8 @@ final class DoctorResource {
         routes.get(
                 "/doctor",
                 request -> survey(request.principal())
-                        .thenCompose(survey -> unmatchedJobs(request.principal(), survey).thenApply(survey::withUnmatchedJobs))
+                        .thenCompose(survey ->
+                                unmatchedJobs(request.principal(), survey).thenApply(survey::withUnmatchedJobs))
                         .thenApply(survey -> view(DoctorReport.of(
                                 survey,
                                 () -> cluster.backend().security().admin().status(request.principal())))));
@@ -91,7 +92,8 @@ final class DoctorResource {
                                 .collect(Collectors.toSet())));
     }
 
-    private CompletableFuture<Optional<Map<String, List<UnmatchedJobs>>>> unmatchedJobs(Principal principal, Survey survey) {
+    private CompletableFuture<Optional<Map<String, List<UnmatchedJobs>>>> unmatchedJobs(
+            Principal principal, Survey survey) {
         if (!survey.hasAllLeaders()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

@@ -9,8 +9,8 @@ import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.queue.JobFormat;
 import io.gq.core.record.BrokerHeaders;
-import io.gq.core.service.QueueService.KnownJob;
 import io.gq.core.service.QueueService;
+import io.gq.core.service.QueueService.KnownJob;
 import io.gq.core.service.QueueService.Queue;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,8 @@ record EnqueueResource(Cluster cluster, RecordWriter writer, BulkWriter bulk, Ty
         List<RecordDraft> records = new ArrayList<>();
         for (int i = 0; i < jobs.size(); i++) {
             try {
-                RecordDraft record = jobs.get(i).draft(cluster, queue, named.get(i).id(), strings);
+                RecordDraft record =
+                        jobs.get(i).draft(cluster, queue, named.get(i).id(), strings);
                 var unused = Inputs.parsed(() -> BrokerHeaders.of(record.headers()));
                 records.add(record);
             } catch (BrokerException e) {
@@ -85,7 +86,10 @@ record EnqueueResource(Cluster cluster, RecordWriter writer, BulkWriter bulk, Ty
             Request request, Queue queue, List<KnownJob> jobs, Set<Integer> known) {
         CompletableFuture<Map<KnownJob, String>> types = known.isEmpty()
                 ? CompletableFuture.completedFuture(Map.of())
-                : conflicts.among(request.principal(), queue, known.stream().map(jobs::get).toList());
+                : conflicts.among(
+                        request.principal(),
+                        queue,
+                        known.stream().map(jobs::get).toList());
         return types.thenApply(other -> IntStream.range(0, jobs.size())
                 .mapToObj(i -> known.contains(i)
                         ? new Enqueued(jobs.get(i).id(), false, other.get(jobs.get(i)))

@@ -20,7 +20,14 @@ final class FlowsResource {
 
     private record Query(FlowSample.Subject subject, String name) {}
 
-    private record Sample(long timeMs, double inPerS, double outPerS, long backlog, @Nullable Double deadPerS, @Nullable Double waitMs, @Nullable Double durationMs) {
+    private record Sample(
+            long timeMs,
+            double inPerS,
+            double outPerS,
+            long backlog,
+            @Nullable Double deadPerS,
+            @Nullable Double waitMs,
+            @Nullable Double durationMs) {
 
         static Sample of(FlowSample sum, FlowSample.Subject subject) {
             QueueWork work = sum.work();

@@ -85,8 +85,12 @@ record JobView(
                 options.tags().isEmpty() ? null : options.tags(),
                 options.headers().isEmpty() ? null : options.headers(),
                 Texts.timeOrNull(options.timeout().toMillis()),
-                options.attemptsMax().isPresent() ? Integer.valueOf(options.attemptsMax().getAsInt()) : null,
-                options.backoff().isEmpty() ? null : options.backoff().stream().map(Duration::toMillis).toList(),
+                options.attemptsMax().isPresent()
+                        ? Integer.valueOf(options.attemptsMax().getAsInt())
+                        : null,
+                options.backoff().isEmpty()
+                        ? null
+                        : options.backoff().stream().map(Duration::toMillis).toList(),
                 Texts.timeOrNull(options.timeToLive().toMillis()));
     }
 

@@ -66,7 +66,13 @@ final class Leases {
             @Nullable String droppedReason) {}
 
     /** What a worker reports about one lease. */
-    record Report(LeaseId lease, Settlement.Kind kind, long delayMs, String text, boolean textResult, @Nullable String droppedReason) {
+    record Report(
+            LeaseId lease,
+            Settlement.Kind kind,
+            long delayMs,
+            String text,
+            boolean textResult,
+            @Nullable String droppedReason) {
 
         Report(LeaseId lease, Settlement.Kind kind, long delayMs, String text) {
             this(lease, kind, delayMs, text, false, null);
@@ -138,7 +144,14 @@ final class Leases {
                 queue.topic(),
                 lease.partition(),
                 settle,
-                new Settle(queue.name(), lease, report.kind(), report.delayMs(), report.text(), report.textResult(), report.droppedReason()));
+                new Settle(
+                        queue.name(),
+                        lease,
+                        report.kind(),
+                        report.delayMs(),
+                        report.text(),
+                        report.textResult(),
+                        report.droppedReason()));
     }
 
     /** Returns an outcome for each report, in order. The partitions succeed or fail separately. */
@@ -259,8 +272,14 @@ final class Leases {
     }
 
     private CompletableFuture<Void> localSettle(Principal principal, Settle request) {
-        Settlement settlement =
-                new Report(request.lease(), request.kind(), request.delayMs(), request.text(), request.textResult(), request.droppedReason()).settlement();
+        Settlement settlement = new Report(
+                        request.lease(),
+                        request.kind(),
+                        request.delayMs(),
+                        request.text(),
+                        request.textResult(),
+                        request.droppedReason())
+                .settlement();
         return cluster.local()
                 .queues()
                 .settle(principal, request.queue(), List.of(settlement))

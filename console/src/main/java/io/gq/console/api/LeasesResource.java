@@ -49,7 +49,8 @@ record LeasesResource(Cluster cluster, Leases leases) {
         }
     }
 
-    private record Completion(@Nullable Payload result, @Nullable String resultDropped) {
+    private record Completion(
+            @Nullable Payload result, @Nullable String resultDropped) {
 
         Report report(String lease, JobFormat strings) {
             Inputs.check(result == null || resultDropped == null, "Send either result or result_dropped.");
@@ -118,9 +119,7 @@ record LeasesResource(Cluster cluster, Leases leases) {
         routes.data(
                 "/queues/{queue}/leases/{lease}/extend",
                 request -> settle(request, request.body(Extension.class)::report));
-        routes.data(
-                "/queues/{queue}/leases/{lease}/complete",
-                this::complete);
+        routes.data("/queues/{queue}/leases/{lease}/complete", this::complete);
         routes.data(
                 "/queues/{queue}/leases/{lease}/fail", request -> settle(request, request.body(Failure.class)::report));
         routes.data(

@@ -55,7 +55,8 @@ record NewJob(
         return new QueueService.KnownJob(jobId, requireNonNullElse(key, jobId), requireNonNullElse(type, ""));
     }
 
-    private RecordDraft draft(Cluster cluster, QueueService.Queue queue, String jobId, String awaited, JobFormat strings) {
+    private RecordDraft draft(
+            Cluster cluster, QueueService.Queue queue, String jobId, String awaited, JobFormat strings) {
         if (!queue.policy().jobs()) {
             throw Failures.conflict("Queue " + queue.name()
                     + " is not a job queue. Write records to its topic, or convert it with: gq-admin alter-queue "
@@ -73,7 +74,9 @@ record NewJob(
                 batch == null ? "" : BatchHeaders.checkName(batch),
                 awaited,
                 format(strings),
-                backoffMs == null ? List.of() : backoffMs.stream().map(Duration::ofMillis).toList(),
+                backoffMs == null
+                        ? List.of()
+                        : backoffMs.stream().map(Duration::ofMillis).toList(),
                 Duration.ofMillis(ttlMs)));
         if (extras.usesBatches()) {
             cluster.require(Feature.JOB_BATCHES, "A batch of jobs");

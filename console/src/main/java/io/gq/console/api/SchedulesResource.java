@@ -125,7 +125,10 @@ final class SchedulesResource {
         RecordDraft once = job == null
                 ? body.record().draft()
                 : job.draft(
-                        cluster, cluster.queue(request.principal(), topic.name()), requireNonNullElse(job.id(), name), StringFormat.of(request));
+                        cluster,
+                        cluster.queue(request.principal(), topic.name()),
+                        requireNonNullElse(job.id(), name),
+                        StringFormat.of(request));
         RecordDraft record = body.cron() == null
                 ? once.withHeader(BrokerHeaders.EVERY, body.everyMs())
                 : once.withHeader(BrokerHeaders.ZONE, requireNonNullElse(body.zone(), "UTC"))

@@ -18,9 +18,12 @@ final class StringFormat {
     static JobFormat of(Request request) {
         String named = request.header(HEADER);
         if (named != null) {
-            return Inputs.oneOf(HEADER, named, List.of("text", "json")).equals("json") ? JobFormat.JSON : JobFormat.TEXT;
+            return Inputs.oneOf(HEADER, named, List.of("text", "json")).equals("json")
+                    ? JobFormat.JSON
+                    : JobFormat.TEXT;
         }
-        // The Node and Python libraries of 0.4.0 send JSON inside strings. Only their User-Agent, none or aiohttp's, identifies them.
+        // The Node and Python libraries of 0.4.0 send JSON inside strings. Only their User-Agent, none or aiohttp's,
+        // identifies them.
         String agent = request.header("User-Agent");
         return agent == null || AIOHTTP.matcher(agent).matches() ? JobFormat.UNMARKED : JobFormat.TEXT;
     }

@@ -40,20 +40,23 @@ final class TypeConflicts {
         Map<Integer, List<KnownJob>> byPartition = known.stream()
                 .collect(Collectors.groupingBy(job -> Murmur2.partition(UTF_8.encode(job.key()), queue.partitions())));
         Map<KnownJob, String> types = new ConcurrentHashMap<>();
-        return Async.map(List.copyOf(byPartition.entrySet()), part -> cluster.atLeader(
-                                principal,
-                                queue.topic(),
-                                part.getKey(),
-                                find,
-                                new Query(queue.name(), part.getKey(), part.getValue()))
-                        .handle((conflicts, failure) -> {
-                            if (failure == null) {
-                                conflicts.forEach(one -> types.put(part.getValue().get(one.index()), one.knownType()));
-                            } else if (!Failures.isOutage(failure)) {
-                                Failures.tolerate(failure, ErrorCode.UNSUPPORTED_VERSION);
-                            }
-                            return part;
-                        }))
+        return Async.map(
+                        List.copyOf(byPartition.entrySet()),
+                        part -> cluster.atLeader(
+                                        principal,
+                                        queue.topic(),
+                                        part.getKey(),
+                                        find,
+                                        new Query(queue.name(), part.getKey(), part.getValue()))
+                                .handle((conflicts, failure) -> {
+                                    if (failure == null) {
+                                        conflicts.forEach(
+                                                one -> types.put(part.getValue().get(one.index()), one.knownType()));
+                                    } else if (!Failures.isOutage(failure)) {
+                                        Failures.tolerate(failure, ErrorCode.UNSUPPORTED_VERSION);
+                                    }
+                                    return part;
+                                }))
                 .thenApply(done -> types);
     }
 

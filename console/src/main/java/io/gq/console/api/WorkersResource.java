@@ -48,7 +48,11 @@ final class WorkersResource {
 
     private record Query(String queue, String after, int limit) {}
 
-    private record Found(List<Worker> workers, List<Integer> partitions, boolean more, @Nullable List<UnmatchedJobs> unmatched) {}
+    private record Found(
+            List<Worker> workers,
+            List<Integer> partitions,
+            boolean more,
+            @Nullable List<UnmatchedJobs> unmatched) {}
 
     private record Unmatched(String type, List<String> tags, long jobs, boolean atLeast, String summary) {}
 
@@ -62,11 +66,13 @@ final class WorkersResource {
 
     void register(Routes routes) {
         routes.get("/queues/{queue}/workers", this::list, "limit", "after");
-        routes.get("/queues/{queue}/unmatched", request -> unmatched(
-                        request.principal(), cluster.queue(request.principal(), request.path("queue")))
-                .thenApply(groups -> Page.of(groups.stream()
-                        .map(one -> new Unmatched(one.type(), one.tags(), one.jobs(), one.atLeast(), one.describe()))
-                        .toList())));
+        routes.get(
+                "/queues/{queue}/unmatched",
+                request -> unmatched(request.principal(), cluster.queue(request.principal(), request.path("queue")))
+                        .thenApply(groups -> Page.of(groups.stream()
+                                .map(one -> new Unmatched(
+                                        one.type(), one.tags(), one.jobs(), one.atLeast(), one.describe()))
+                                .toList())));
     }
 
     /** Reports nothing while it is unknown what one of the workers accepts, as after a change of leader. */
@@ -79,7 +85,8 @@ final class WorkersResource {
                             ? List.of()
                             : UnmatchedJobs.merge(
                                     parts.stream()
-                                            .flatMap(part -> Stream.ofNullable(part.unmatched()).flatMap(List::stream))
+                                            .flatMap(part -> Stream.ofNullable(part.unmatched())
+                                                    .flatMap(List::stream))
                                             .toList(),
                                     all.stream()
                                             .map(worker -> new UnmatchedJobs.Abilities(worker.tags(), worker.types()))
@@ -115,7 +122,10 @@ final class WorkersResource {
         return cluster.local()
                 .queues()
                 .workers(principal, query.queue(), query.after(), query.limit())
-                .thenApply(page ->
-                        new Found(page.workers().stream().map(Worker::of).toList(), page.partitions(), page.more(), page.unmatched()));
+                .thenApply(page -> new Found(
+                        page.workers().stream().map(Worker::of).toList(),
+                        page.partitions(),
+                        page.more(),
+                        page.unmatched()));
     }
 }

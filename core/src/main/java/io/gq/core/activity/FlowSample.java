@@ -11,7 +11,8 @@ import java.util.Objects;
  * @param partitions all partitions at that time
  * @param work of a queue, per second
  */
-public record FlowSample(long timeMs, double inPerS, double outPerS, long backlog, int covered, int partitions, QueueWork work) {
+public record FlowSample(
+        long timeMs, double inPerS, double outPerS, long backlog, int covered, int partitions, QueueWork work) {
 
     public static final Duration INTERVAL = Duration.ofSeconds(10);
 

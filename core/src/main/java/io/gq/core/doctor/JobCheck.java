@@ -23,12 +23,13 @@ final class JobCheck {
 
     private static List<Finding> findings(Map<String, List<UnmatchedJobs>> byQueue) {
         List<Finding> findings = new ArrayList<>();
-        new TreeMap<>(byQueue).forEach((queue, groups) -> groups.stream()
-                .limit(GROUPS_SHOWN_MAX)
-                .forEach(group -> findings.add(Finding.warning(
-                        group.describe() + " in queue " + queue + ".",
-                        "Start a worker for them, or cancel them. To see what the workers accept, run: gq jobs workers --queue "
-                                + queue))));
+        new TreeMap<>(byQueue)
+                .forEach((queue, groups) -> groups.stream()
+                        .limit(GROUPS_SHOWN_MAX)
+                        .forEach(group -> findings.add(Finding.warning(
+                                group.describe() + " in queue " + queue + ".",
+                                "Start a worker for them, or cancel them. To see what the workers accept, run: gq jobs workers --queue "
+                                        + queue))));
         return findings;
     }
 }

@@ -99,7 +99,28 @@ public record Job(
             Times times,
             String batch,
             String afterBatch) {
-        this(id, key, type, priority, partition, offset, state, attempts, worker, dueMs, retryAtMs, history, progress, letter, payload, times, batch, afterBatch, JobResult.Kind.UNMARKED, "", List.of());
+        this(
+                id,
+                key,
+                type,
+                priority,
+                partition,
+                offset,
+                state,
+                attempts,
+                worker,
+                dueMs,
+                retryAtMs,
+                history,
+                progress,
+                letter,
+                payload,
+                times,
+                batch,
+                afterBatch,
+                JobResult.Kind.UNMARKED,
+                "",
+                List.of());
     }
 
     /** Describes a job without times and without a batch. */

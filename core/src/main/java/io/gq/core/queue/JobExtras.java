@@ -119,7 +119,9 @@ public record JobExtras(
         if (!backoff.isEmpty()) {
             encoded.add(header(
                     BrokerHeaders.RETRY,
-                    backoff.stream().map(delay -> Long.toString(delay.toMillis())).collect(Collectors.joining(","))));
+                    backoff.stream()
+                            .map(delay -> Long.toString(delay.toMillis()))
+                            .collect(Collectors.joining(","))));
         }
         if (!timeToLive.isZero()) {
             encoded.add(header(BrokerHeaders.TIME_TO_LIVE, Math.max(1, timeToLive.toMillis())));

@@ -12,7 +12,14 @@ import java.time.Duration;
  * @param resultKind for ACKNOWLEDGE, what the text is
  */
 public record Settlement(
-        Kind kind, int partition, long from, long to, long token, Duration delay, String text, JobResult.Kind resultKind) {
+        Kind kind,
+        int partition,
+        long from,
+        long to,
+        long token,
+        Duration delay,
+        String text,
+        JobResult.Kind resultKind) {
 
     /** The largest result that is stored, in UTF-8. A larger one completes the job with {@link #RESULT_DROPPED}. */
     public static final int RESULT_BYTES_MAX = 64 << 10;

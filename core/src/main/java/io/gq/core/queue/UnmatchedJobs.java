@@ -28,7 +28,8 @@ public record UnmatchedJobs(String type, List<String> tags, long jobs, boolean a
             return tags.containsAll(required)
                     && (types.isEmpty()
                             || types.contains(type)
-                            || (type.length() >= TYPE_KEPT_MIN && types.stream().anyMatch(own -> own.startsWith(type))));
+                            || (type.length() >= TYPE_KEPT_MIN
+                                    && types.stream().anyMatch(own -> own.startsWith(type))));
         }
     }
 
@@ -54,7 +55,9 @@ public record UnmatchedJobs(String type, List<String> tags, long jobs, boolean a
     public String describe() {
         return (atLeast ? "At least " : "") + jobs + (jobs == 1 ? " job" : " jobs")
                 + (type.isEmpty() ? " without a type" : " of type '" + type + "'")
-                + (tags.isEmpty() ? "" : (tags.size() == 1 ? " with the tag " : " with the tags ") + String.join(", ", tags))
+                + (tags.isEmpty()
+                        ? ""
+                        : (tags.size() == 1 ? " with the tag " : " with the tags ") + String.join(", ", tags))
                 + (jobs == 1 ? " matches" : " match") + " no worker";
     }
 }

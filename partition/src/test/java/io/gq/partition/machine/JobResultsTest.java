@@ -112,9 +112,15 @@ class JobResultsTest {
         jobs.runNext(Settlement.Kind.ACKNOWLEDGE, "");
 
         for (String id : List.of("ended", "pending", "delayed")) {
-            assertThat(jobs.direct.queue.jobs().otherType(id, "k", "ship")).as(id).hasValue("charge");
-            assertThat(jobs.direct.queue.jobs().otherType(id, "k", "charge")).as(id).isEmpty();
-            assertThat(jobs.direct.queue.jobs().otherType(id, "other", "ship")).as(id).isEmpty();
+            assertThat(jobs.direct.queue.jobs().otherType(id, "k", "ship"))
+                    .as(id)
+                    .hasValue("charge");
+            assertThat(jobs.direct.queue.jobs().otherType(id, "k", "charge"))
+                    .as(id)
+                    .isEmpty();
+            assertThat(jobs.direct.queue.jobs().otherType(id, "other", "ship"))
+                    .as(id)
+                    .isEmpty();
         }
         assertThat(jobs.direct.queue.jobs().otherType("untyped", "k", "ship")).hasValue("");
         assertThat(jobs.direct.queue.jobs().otherType("long", "k", longType)).isEmpty();

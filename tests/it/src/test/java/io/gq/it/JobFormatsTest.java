@@ -109,7 +109,14 @@ class JobFormatsTest {
                     .attemptsMax(3)));
 
             assertThat(jobs.inspect(List.of("all"), null).get(0).options())
-                    .isEqualTo(new JobOptions(JobFormat.JSON, List.of("gpu"), Map.of("tenant", "acme"), second, OptionalInt.of(3), List.of(second, hour), hour));
+                    .isEqualTo(new JobOptions(
+                            JobFormat.JSON,
+                            List.of("gpu"),
+                            Map.of("tenant", "acme"),
+                            second,
+                            OptionalInt.of(3),
+                            List.of(second, hour),
+                            hour));
         }
     }
 
@@ -123,7 +130,10 @@ class JobFormatsTest {
 
             assertThatExceptionOfType(JobTypeConflictException.class)
                     .isThrownBy(() -> jobs.submitAll(List.of(ship, ship.id("order-2"), ship.key("other"))))
-                    .extracting(JobTypeConflictException::id, JobTypeConflictException::type, JobTypeConflictException::knownType)
+                    .extracting(
+                            JobTypeConflictException::id,
+                            JobTypeConflictException::type,
+                            JobTypeConflictException::knownType)
                     .containsExactly("order-1", "ship", "charge");
             assertThat(jobs.list(null, 10)).hasSize(3);
             assertThatThrownBy(() -> jobs.enqueue(ship).join()).hasCauseInstanceOf(JobTypeConflictException.class);

@@ -58,7 +58,8 @@ final class DeliveryStats {
             }
         }
         if (draft.started + timed > 0) {
-            work = work.plus(new QueueWork(0, (double) draft.started, draft.waitedMs, (double) timed, (double) workedMs));
+            work = work.plus(
+                    new QueueWork(0, (double) draft.started, draft.waitedMs, (double) timed, (double) workedMs));
         }
         return dispatched;
     }

@@ -63,7 +63,9 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
         String text = settlement.text();
         return switch (settlement.kind()) {
             case ACKNOWLEDGE ->
-                details ? result(settlement).text() : truncated(new JobResult(settlement.resultKind(), text).plainText());
+                details
+                        ? result(settlement).text()
+                        : truncated(new JobResult(settlement.resultKind(), text).plainText());
             case RETRY, REJECT -> shortened(text, details ? Settlement.CAUSE_MAX : Settlement.TEXT_MAX);
             default -> shortened(text, Settlement.TEXT_MAX);
         };
@@ -129,7 +131,8 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
                 draft.queue.level3() && draft.queue.machine().features().has(Feature.JOB_DETAILS);
         String text = details ? piece.text() : limited(piece.settlement(), false);
         return switch (kind) {
-            case ACKNOWLEDGE -> new QueueStep.Acknowledge(offsets, token, details ? stored(result(piece.settlement()), draft) : text);
+            case ACKNOWLEDGE ->
+                new QueueStep.Acknowledge(offsets, token, details ? stored(result(piece.settlement()), draft) : text);
             case RELEASE -> new QueueStep.Release(offsets, token, draft.nowMs + delay.toMillis(), 0);
             case EXTEND, START ->
                 new QueueStep.Extend(

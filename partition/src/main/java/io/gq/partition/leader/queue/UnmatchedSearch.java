@@ -22,8 +22,8 @@ final class UnmatchedSearch {
     /** @param rowsMax how many rows to read in total, apart from one for each group */
     static List<UnmatchedJobs> run(QueueContext queue, Collection<UnmatchedJobs.Abilities> workers, int rowsMax) {
         List<Category> categories = new ArrayList<>();
-        var unused = queue.read(view ->
-                view.forEachCategory(CategoryFilter.ALL, null, CATEGORIES_MAX, head -> categories.add(head.category())));
+        var unused = queue.read(view -> view.forEachCategory(
+                CategoryFilter.ALL, null, CATEGORIES_MAX, head -> categories.add(head.category())));
         // The index has only the first job of each key that has limits.
         boolean partial = queue.layout().keys().any();
         List<UnmatchedJobs> found = new ArrayList<>();
@@ -32,7 +32,8 @@ final class UnmatchedSearch {
             List<String> tags = Tags.in(category.tags());
             if (found.size() < GROUPS_MAX && workers.stream().noneMatch(one -> one.accepts(category.type(), tags))) {
                 int max = Math.max(1, Math.min(ROWS_MAX, rowsLeft));
-                int jobs = queue.read(view -> view.countReady(category, max + 1)).orElse(0);
+                int jobs =
+                        queue.read(view -> view.countReady(category, max + 1)).orElse(0);
                 rowsLeft -= jobs;
                 if (jobs > 0) {
                     found.add(new UnmatchedJobs(category.type(), tags, Math.min(max, jobs), partial || jobs > max));

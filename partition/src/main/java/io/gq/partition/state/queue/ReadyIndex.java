@@ -69,7 +69,8 @@ record ReadyIndex(Rows rows, QueueKeys keys, QueueHead head) {
     }
 
     int size(Category category, int max) {
-        return rows.scan(category.encode(new Encoder(keys.ready)).toArray(), max).size();
+        return rows.scan(category.encode(new Encoder(keys.ready)).toArray(), max)
+                .size();
     }
 
     private static Category.Head headAt(Category category, byte[] key) {

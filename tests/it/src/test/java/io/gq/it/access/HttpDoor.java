@@ -71,8 +71,8 @@ record HttpDoor(Vault vault, int node) implements Door {
     @Override
     public List<Call> calls() {
         // Defining the routes uses no service.
-        Backend none =
-                new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+        Backend none = new Backend(
+                null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
         Routes routes = RestApi.create(none, none).routes();
         return routes.all().stream()
                 .map(route -> new Call(name(route), "", token -> send(route, token)))

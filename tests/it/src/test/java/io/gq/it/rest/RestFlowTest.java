@@ -22,7 +22,9 @@ class RestFlowTest {
     }
 
     private static double sum(Api api, String path, String field) {
-        return api.get(path).findValues(field).stream().mapToDouble(JsonNode::asDouble).sum();
+        return api.get(path).findValues(field).stream()
+                .mapToDouble(JsonNode::asDouble)
+                .sum();
     }
 
     @Test
@@ -33,7 +35,8 @@ class RestFlowTest {
             String job = "{'payload':'" + "x".repeat(10_000) + "'}";
             api.post(200, "/queues/work/enqueue", "{'items':[" + job + "," + job + "," + job + "]}");
             cluster.advance(FlowSample.INTERVAL.multipliedBy(3));
-            eventually(() -> assertThat(api.get("/queues/work/flow").get("samples")).isNotEmpty());
+            eventually(() ->
+                    assertThat(api.get("/queues/work/flow").get("samples")).isNotEmpty());
 
             api.post(200, "/groups/readers/poll", "{'member':'m','topics':['work'],'max':1,'wait_ms':30000}");
             assertThat(fetchedBytes(cluster)).isBetween(10_000.0, 11_000.0);

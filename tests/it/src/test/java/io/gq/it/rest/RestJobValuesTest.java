@@ -75,7 +75,11 @@ class RestJobValuesTest {
         String aiohttp = "User-Agent: Python/3.11 aiohttp/3.13.2\r\n";
         List<String> formats = new ArrayList<>();
         for (String headers : List.of(
-                "", aiohttp, "Gq-Job-Format: json\r\n", aiohttp + "Gq-Job-Format: text\r\n", "User-Agent: curl/8\r\n")) {
+                "",
+                aiohttp,
+                "Gq-Job-Format: json\r\n",
+                aiohttp + "Gq-Job-Format: text\r\n",
+                "User-Agent: curl/8\r\n")) {
             String id = "j" + formats.size();
             assertThat(postWithHeaders(api, "/queues/libraries/jobs", headers, "{'id':'" + id + "','payload':'42'}"))
                     .contains("201");
@@ -140,7 +144,8 @@ class RestJobValuesTest {
                     .map(item -> item.get("created") + " " + item.get("known_type"))
                     .containsExactly("false \"charge\"", "true null", "true null", "false \"\"", "false null");
         }
-        Path file = Files.writeString(folder.resolve("jobs.json"), "{\"id\":\"order-1\",\"type\":\"ship\"} {\"id\":\"2\"}");
+        Path file =
+                Files.writeString(folder.resolve("jobs.json"), "{\"id\":\"order-1\",\"type\":\"ship\"} {\"id\":\"2\"}");
         var run = new AdminTool(cluster).gq("jobs", "enqueue", "--queue", "types", "--file", file.toString());
         assertThat(run.exit()).isZero();
         assertThat(run.err()).contains("warning: Job 'order-1' of type 'ship' was not enqueued", "1 new, 1 known");
@@ -158,7 +163,8 @@ class RestJobValuesTest {
         api.post(204, "/queues/options/leases/" + lease + "/fail", "{'cause':'busy'}");
 
         JsonNode job = api.get("/queues/options/jobs/slow");
-        assertThat(job.get("retry_at_ms").asLong() - job.at("/history/0/ended_ms").asLong())
+        assertThat(job.get("retry_at_ms").asLong()
+                        - job.at("/history/0/ended_ms").asLong())
                 .isBetween(3_000_000L, 4_000_000L);
         assertThat(job.properties())
                 .containsAll(Api.parse(("{" + options + "}").replace('\'', '"')).properties());
