@@ -18,7 +18,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  */
 public final class InMemoryJobs implements SmartInitializingSingleton {
 
-    private static final int ROUNDS_MAX = 100_000;
+    private static final int ROUNDS_MAX = 10_000;
 
     private final HandlerScanner scanner;
     private final HandlerAdapter adapter;

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InMemoryJobQueue implements JobOperations {
 
-    private static final int RUNS_MAX = 100_000;
+    private static final int RUNS_MAX = 10_000;
+    private static final int RUNS_PER_JOB = 10;
 
     private final String name;
     /** Held while a job runs, without this object's monitor, so that a handler's other threads can enqueue. */
@@ -203,13 +204,15 @@ public final class InMemoryJobQueue implements JobOperations {
      * Runs every job that has a handler until it has ended, including the jobs that handlers enqueue.
      *
      * @return how each attempt ended, in order
-     * @throws IllegalStateException after 100,000 attempts; use {@link #runNext} for jobs that snooze or recur without end
+     * @throws IllegalStateException after 10,000 attempts, plus ten for each job that was waiting. Use {@link #runNext} for jobs
+     *     that snooze or recur without end
      */
     public List<JobEvent> runAll() {
         return runUntil(() -> false);
     }
 
     private List<JobEvent> runUntil(BooleanSupplier done) {
+        int runsMax = runsMax();
         List<JobEvent> outcomes = new ArrayList<>();
         while (!done.getAsBoolean()) {
             Optional<JobEvent> outcome = runNext();
@@ -217,12 +220,16 @@ public final class InMemoryJobQueue implements JobOperations {
                 break;
             }
             outcomes.add(outcome.get());
-            if (outcomes.size() == RUNS_MAX) {
-                throw new IllegalStateException("The jobs of queue '" + name + "' have not ended after " + RUNS_MAX
+            if (outcomes.size() == runsMax) {
+                throw new IllegalStateException("The jobs of queue '" + name + "' have not ended after " + runsMax
                         + " attempts. The last one was: " + outcome.get());
             }
         }
         return List.copyOf(outcomes);
+    }
+
+    private synchronized int runsMax() {
+        return RUNS_MAX + RUNS_PER_JOB * open.size();
     }
 
     /** Runs one attempt of the job that is due next. Returns how it ended, or nothing if no job can start. */
