@@ -43,7 +43,7 @@ public record Survey(
             Map<String, BrokerException> failures,
             Map<Integer, List<Setting>> settings,
             Set<Integer> fullDisks) {
-        this(observer, cluster, partitions, reports, failures, settings, fullDisks, Optional.of(Map.of()));
+        this(observer, cluster, partitions, reports, failures, settings, fullDisks, cluster.map(known -> Map.of()));
     }
 
     public Survey withUnmatchedJobs(Optional<Map<String, List<UnmatchedJobs>>> byQueue) {

@@ -37,7 +37,7 @@ class DoctorReportTest {
     @Test
     void shouldFindNothingInAHealthyCluster() {
         assertThat(report().checks())
-                .hasSize(12)
+                .hasSize(13)
                 .allMatch(check -> check.findings().isEmpty());
         assertThat(report().status()).isEqualTo(Finding.Severity.OK);
     }
