@@ -96,7 +96,7 @@ final class JobLookup {
         return found;
     }
 
-    /** Finds up to 1,000 ids in one partition. A null key matches at most 1,000 keys of each id. */
+    /** Finds up to 1,000 ids in one partition. Without a key it returns only the first page, because each page searches all keys again. */
     List<JobStatus> inPartition(int partition, Set<String> ids, @Nullable String key) {
         JobsRequest.Builder request = JobsRequest.newBuilder().setQueue(queue).addAllIds(ids);
         if (key != null) {
@@ -108,7 +108,7 @@ final class JobLookup {
                             response.getJobsList().stream()
                                     .map(JobLookup::status)
                                     .toList(),
-                            response.getNextOffsetsMap().get(partition));
+                            key == null ? null : response.getNextOffsetsMap().get(partition));
                 })
                 .stream().toList();
     }

@@ -113,8 +113,10 @@ final class KnownTypes {
             }
         });
         if (!mixed.isEmpty()) {
-            // A job can be missing because too many keys share its id.
-            compare(partition, null, mixed).forEach(missing -> checkKey(partition, missing.key(), List.of(missing)));
+            // The jobs of other keys can crowd a job out of the response.
+            compare(partition, null, mixed).stream()
+                    .collect(groupingBy(Check::key))
+                    .forEach((key, missing) -> checkKey(partition, key, missing));
         }
     }
 

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param batch the {@linkplain JobBatch batch} that counts the job; empty for none
  * @param format what the payload is, so that libraries in other languages decode it as it was sent
  * @param backoff the delay after each failure, of which the last one repeats; empty for the queue's
- * @param timeToLive how long after its due time the job may still start; zero for no limit
+ * @param timeToLive how long after its due time an attempt may still start; zero for no limit
  */
 public record NewJob(
         String id,
@@ -220,7 +220,7 @@ public record NewJob(
         return backoff(List.of(delays));
     }
 
-    /** Returns a copy that is dead if it has not started this long after it became due. */
+    /** Returns a copy that is dead if an attempt would start more than this long after the job became due, also after a retry or snooze. */
     public NewJob timeToLive(Duration time) {
         return copy(draft -> draft.timeToLive = time);
     }
