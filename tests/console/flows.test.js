@@ -47,7 +47,7 @@ test('a missing sample is a gap, not a zero', () => {
 /** Waits until the newest sample in the table of a chart has this backlog. @param {string} title @param {number | undefined} expected */
 async function seeBacklog(title, expected) {
   await page.getByRole('img', { name: `Chart: ${title}` }).waitFor();
-  await button('Show table').last().click();
+  await button('Show table').nth(1).click();
   await eventually(async () => assert.equal((await column(title, 'Records'))[0], String(expected)));
 }
 

@@ -166,3 +166,24 @@ scenario('a job without an id is enqueued for a local time', async () => {
     [Date.parse(`${tomorrow}T21:00+09:00`)],
   );
 });
+
+scenario('jobs that match no worker are named until a worker accepts them', async () => {
+  const queue = 'unmatched';
+  await api('put', '/queues/{queue}', { queue }, { jobs: true, partitions: 1 });
+  for (const id of ['a', 'b'])
+    await api('post', '/queues/{queue}/jobs', { queue }, { id, type: MARKUP, tags: ['gpu'], timeout_ms: 90_000 });
+  const summary = `2 jobs of type '${MARKUP}' with the tag gpu match no worker.`;
+  for (const screen of ['queues/unmatched', 'jobs/unmatched', 'jobs/unmatched/a']) {
+    await open(screen);
+    await see(summary);
+  }
+  await see('90s');
+
+  await api('post', '/queues/{queue}/leases', { queue }, { worker: 'w', tags: ['gpu'], wait_ms: 30_000 });
+  await open('jobs/unmatched');
+  await page.getByText('no worker').waitFor({ state: 'detached' });
+  await click('Show charts');
+  for (const chart of ['Waiting time', 'Duration']) await page.getByRole('heading', { name: chart }).waitFor();
+  await api('delete', '/queues/{queue}', { queue });
+  await api('delete', '/topics/{topic}', { topic: queue });
+});

@@ -74,7 +74,9 @@ export function createSchedule(initialTopic) {
       const job = type || skip || (await jobQueueNames(topic)).includes(topic);
       const body = {
         ...(cron ? { cron, zone } : { every_ms: parseDuration(every) }),
-        ...(job ? { job: { id: name, type: type || undefined, key, ...payloadFields(value) } } : { record: { key, value } }),
+        ...(job
+          ? { job: { id: name, type: type || undefined, key, ...payloadFields(value) } }
+          : { record: { key, value } }),
         skip_if_open: skip ? true : undefined,
       };
       const { replaced, due_ms } = await api(
