@@ -7,6 +7,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.doctor.Inspection.ClockOffset;
 import io.gq.core.doctor.Inspection.Disk;
+import io.gq.core.queue.UnmatchedJobs;
 import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.SecurityMode;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ class DoctorReportTest {
     private int controller = 1;
     private int level = 3;
     private Inspection.@Nullable TieringFailure tiering;
+    private Optional<Map<String, List<UnmatchedJobs>>> unmatched = Optional.of(Map.of());
 
     @Test
     void shouldFindNothingInAHealthyCluster() {
@@ -148,6 +150,14 @@ class DoctorReportTest {
     }
 
     @Test
+    void shouldFindJobsThatMatchNoWorker() {
+        unmatched = Optional.of(Map.of("mails", List.of(new UnmatchedJobs("reminder", List.of(), 25, false))));
+        assertFinds("jobs", "warning", "25 jobs of type 'reminder' match no worker in queue mails.");
+        unmatched = Optional.empty();
+        assertFinds("jobs", "skipped", "Not checked");
+    }
+
+    @Test
     void shouldFindPartitionsThatCannotUpload() {
         tiering = new Inspection.TieringFailure(List.of("logs-0", "logs-2"), "Cannot upload x: access denied");
         assertFinds("tiering", "error", "on broker 3 for logs-0, logs-2. Cannot upload x: access denied.");
@@ -237,13 +247,14 @@ class DoctorReportTest {
         Survey.Partition partition = new Survey.Partition(new TopicPartition("logs", 0), leaderless, replicas);
         return DoctorReport.of(
                 new Survey(
-                        "this machine",
-                        Optional.of(cluster),
-                        Optional.of(List.of(partition)),
-                        reports,
-                        failures,
-                        settings,
-                        fullDisks),
+                                "this machine",
+                                Optional.of(cluster),
+                                Optional.of(List.of(partition)),
+                                reports,
+                                failures,
+                                settings,
+                                fullDisks)
+                        .withUnmatchedJobs(unmatched),
                 () -> ENFORCED);
     }
 
