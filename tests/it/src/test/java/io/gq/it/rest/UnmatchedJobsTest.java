@@ -58,6 +58,8 @@ class UnmatchedJobsTest {
                     api.get("/doctor").toString())) {
                 assertThat(report).contains(reminders, tagged).doesNotContain("jobs of type 'mail'");
             }
+            assertThat(Api.parse(tool.gq("jobs", "status", "-o", "json").out()).at("/unmatched/1"))
+                    .hasToString("{\"type\":\"mail\",\"tags\":[\"gpu\"],\"jobs\":1,\"at_least\":false}");
 
             api.post(200, "/queues/jobs/leases", "{'worker':'any','tags':['gpu'],'wait_ms':30000}");
             awaitUnmatched(api);
