@@ -12,7 +12,7 @@ temporary brokers. The first run installs Python and the package's dependencies 
 After a failure, it keeps the brokers' logs and names their folder.
 
   --short           Omit the tutorial, and the tests that are marked slow or timing. The output lists them.
-  --python FILE     Run the tests with this interpreter, which must have aiohttp, pip and pytest.
+  --python FILE     Run the tests with this interpreter, which must have the test packages of tools/python-packages.txt.
   PYTEST_OPTION     Passed to pytest, such as -k drain. The tutorial is then skipped.
 U
 }

@@ -127,14 +127,30 @@ def working(app: gq.App, **options: Any) -> Iterator[Future[None]]:
     running.result()
 
 
-class WorkerProcess(contextlib.AbstractContextManager["WorkerProcess"]):
-    """Runs the worker command on sample_app."""
+@contextlib.contextmanager
+def django_site(url: str, queue: str, folder: Path) -> Iterator[Callable[[str], Any]]:
+    """Serves the module shop, and yields a function that requests a path. New workers share its database."""
+    command = [sys.executable, str(Path(__file__).with_name("shop.py"))]
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    with mock.patch.dict(os.environ, SHOP_DATABASE=str(folder / "shop.db")), (folder / "site.log").open("w") as log:
+        env = {**os.environ, "GQ_HTTP_URL": url, "SAMPLE_QUEUE": queue}
+        with subprocess.Popen(command, env=env, stdout=subprocess.PIPE, stderr=log, text=True) as server:
+            try:
+                port = server.stdout and server.stdout.readline().strip()
+                assert port, Path(log.name).read_text()
+                yield lambda path: json.load(opener.open(f"http://127.0.0.1:{port}/{path}", timeout=2 * PATIENCE))
+            finally:
+                server.kill()
 
-    def __init__(self, url: str, queue: str, log: Path, *options: str) -> None:
+
+class WorkerProcess(contextlib.AbstractContextManager["WorkerProcess"]):
+    """Runs the worker command."""
+
+    def __init__(self, url: str, queue: str, log: Path, *options: str, module: str = "sample_app") -> None:
         self._log = log
         with log.open("w") as output:
             self.process = subprocess.Popen(
-                [sys.executable, "-m", "gq", "worker", "sample_app", *options],
+                [sys.executable, "-m", "gq", "worker", module, *options],
                 cwd=Path(__file__).parent,
                 env={**os.environ, "GQ_HTTP_URL": url, "SAMPLE_QUEUE": queue},
                 stdout=output,

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import importlib
 import inspect
+import pkgutil
 import re
 import subprocess
 import sys
@@ -16,10 +18,17 @@ import gq
 PROTOCOLS = re.compile(r"__(init|call|await|a?enter|a?exit|a?iter)__")
 
 
+def exports() -> Iterator[tuple[str, Any]]:
+    yield from ((name, getattr(gq, name)) for name in gq.__all__)
+    for found in pkgutil.iter_modules(gq.__path__):
+        if not found.name.startswith("_"):
+            module = importlib.import_module(f"gq.{found.name}")
+            yield from ((f"{found.name}.{name}", getattr(module, name)) for name in module.__all__)
+
+
 def facts() -> Iterator[str]:
-    for name in gq.__all__:
+    for name, value in exports():
         yield name
-        value = getattr(gq, name)
         if inspect.isclass(value):
             yield from of_class(name, value)
         elif typing.get_origin(value) is typing.Literal:

@@ -14,11 +14,13 @@ from ._errors import (
     ResultDroppedError,
     ResultTimeoutError,
     RetryError,
+    Snooze,
     TlsError,
     TokenError,
     UnavailableError,
 )
 from ._grant import ClientCredentialsGrant
+from ._hooks import EventName, Middleware
 from ._job import Job
 from ._models import Attempt, BatchResult, BatchStatus, JobOptions, JobState, JobStatus, NewJob, Schedule
 from ._settings import ClientOptions
@@ -37,6 +39,7 @@ __all__ = [
     "Client",
     "ClientCredentialsGrant",
     "ClientOptions",
+    "EventName",
     "GqError",
     "Handler",
     "Job",
@@ -47,6 +50,7 @@ __all__ = [
     "JobOptions",
     "JobState",
     "JobStatus",
+    "Middleware",
     "NewJob",
     "NotFoundError",
     "PermanentError",
@@ -54,6 +58,7 @@ __all__ = [
     "ResultTimeoutError",
     "RetryError",
     "Schedule",
+    "Snooze",
     "TlsError",
     "TokenError",
     "UnavailableError",

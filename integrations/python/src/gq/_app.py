@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
 from ._blocking import Client, JobHandle
 from ._client import AsyncJobHandle
 from ._codec import seconds
+from ._hooks import EventName, Hooks, Middleware, layer, require_parameters
 from ._job import Job
 from ._models import JobOptions, NewJob, job_fields
 from ._settings import ClientOptions
@@ -19,8 +20,10 @@ if TYPE_CHECKING:
 
 P = TypeVar("P")
 R = TypeVar("R")
+M = TypeVar("M", bound=Middleware)
 
 _HANDLER_DEFAULTS = ("timeout", "max_attempts", "priority", "tags")
+_EVENT_DETAILS = {"started": (), "completed": ("result",), "failed": ("error",), "snoozed": ("delay",), "released": ()}
 
 
 class Handler(Generic[P, R]):
@@ -33,6 +36,7 @@ class Handler(Generic[P, R]):
         functools.update_wrapper(self, function, updated=())
         self.type = type
         self._client = client
+        self._hooks: Hooks = client._hooks if isinstance(client, App) else Hooks()
         self._function = function
         self._defaults = defaults
         self._timeout = seconds("timeout", defaults.get("timeout") or 0)
@@ -93,6 +97,29 @@ class App(Client):
     def __init__(self, queue: str = "jobs", **options: Unpack[ClientOptions]) -> None:
         super().__init__(queue, **options)
         self._handlers: dict[str, Handler[Any, Any]] = {}
+        self._hooks = Hooks()
+
+    def use(self, middleware: M, for_async: Middleware | None = None) -> M:
+        """Wraps every attempt in a blocking or async function of (job, next). The first one added is outermost.
+
+        It returns the job's result, usually that of `next()`, which an async function awaits. Either kind can wrap
+        either kind of handler. Async handlers use `for_async` instead if it is given, and then need no thread.
+        """
+        around_blocking, around_async = layer(middleware), layer(for_async or middleware)
+        self._hooks.around_blocking.append(around_blocking)
+        self._hooks.around_async.append(around_async)
+        return middleware
+
+    def on(self, name: EventName, listener: Callable[..., object]) -> None:
+        """Calls a blocking or async function when an attempt starts or ends in a worker of this process.
+
+        It receives the job, and then the result of `completed`, the error of `failed` or the delay of `snoozed`. Its
+        errors are logged, and do not affect the job.
+        """
+        if name not in _EVENT_DETAILS:
+            raise ValueError(f"event: {name!r} (expected: one of {', '.join(_EVENT_DETAILS)})")
+        require_parameters(f"A listener of {name}", listener, "job", *_EVENT_DETAILS[name])
+        self._hooks.listeners.setdefault(name, []).append(listener)
 
     def handler(self, type: str, **defaults: Unpack[JobOptions]) -> _Decorator:
         """Registers a blocking or async function that takes (), (payload) or (payload, job) for a job type.

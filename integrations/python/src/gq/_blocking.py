@@ -27,12 +27,13 @@ class _NeverSuspending(AsyncClient):
     def __init__(self, client: AsyncClient) -> None:
         self._queue = client._queue
         self._calls = client._calls
+        self._shared = client._shared
 
     async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
         return io_thread().call(exchange)
 
 
-def _run(coroutine: Coroutine[Any, Any, R]) -> R:
+def run_to_end(coroutine: Coroutine[Any, Any, R]) -> R:
     try:
         coroutine.send(None)
     except StopIteration as returned:
@@ -43,7 +44,7 @@ def _run(coroutine: Coroutine[Any, Any, R]) -> R:
 def _blocking(method: Callable[Concatenate[Any, P], Coroutine[Any, Any, R]]) -> Callable[Concatenate[Any, P], R]:
     @functools.wraps(method)
     def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        return _run(method(self._delegate, *args, **kwargs))
+        return run_to_end(method(self._delegate, *args, **kwargs))
 
     return call
 
@@ -54,7 +55,7 @@ def _iterating(method: Callable[Concatenate[Any, P], AsyncIterator[R]]) -> Calla
         items = method(self._delegate, *args, **kwargs)
         while True:
             try:
-                yield _run(cast(Coroutine[Any, Any, R], anext(items)))
+                yield run_to_end(cast(Coroutine[Any, Any, R], anext(items)))
             except StopAsyncIteration:
                 return
 
@@ -82,7 +83,7 @@ class JobHandle(Generic[R]):
 
     def result(self, timeout: Duration | None = None) -> R:
         """Waits for the result. Raises JobFailedError, JobCancelledError, ResultDroppedError or ResultTimeoutError."""
-        return _run(self._delegate.result(timeout))
+        return run_to_end(self._delegate.result(timeout))
 
     status = _blocking(AsyncJobHandle.status)
     wait = _blocking(AsyncJobHandle.wait)
@@ -111,11 +112,11 @@ class Client:
 
     def enqueue(self, type: str, payload: object = None, **options: Unpack[JobOptions]) -> JobHandle[Any]:
         """Returns once the job is stored. It has no effect if the queue knows a job with this key and id."""
-        return JobHandle(_run(self._delegate.enqueue(type, payload, **options)))
+        return JobHandle(run_to_end(self._delegate.enqueue(type, payload, **options)))
 
     def enqueue_many(self, jobs: Iterable[NewJob]) -> list[JobHandle[Any]]:
         """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored."""
-        return [JobHandle(handle) for handle in _run(self._delegate.enqueue_many(jobs))]
+        return [JobHandle(handle) for handle in run_to_end(self._delegate.enqueue_many(jobs))]
 
     def job(self, id: str, *, key: str | None = None) -> JobHandle[Any]:
         """Returns a handle without sending a request. The key is needed only if several jobs have the id."""
@@ -123,7 +124,7 @@ class Client:
 
     def seal_batch(self, name: str, completion: NewJob) -> JobHandle[Any]:
         """Enqueues the job that runs once all jobs with `batch=name` have ended. Call it after enqueueing them."""
-        return JobHandle(_run(self._delegate.seal_batch(name, completion)))
+        return JobHandle(run_to_end(self._delegate.seal_batch(name, completion)))
 
     list_jobs = _iterating(AsyncClient.list_jobs)
     get_batch = _blocking(AsyncClient.get_batch)

@@ -6,7 +6,8 @@ import asyncio
 import math
 import time
 import uuid
-from collections.abc import AsyncIterator, Coroutine, Iterable, Iterator, Mapping
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
@@ -47,6 +48,15 @@ if TYPE_CHECKING:
 R = TypeVar("R")
 
 _PAGE = 500
+_UNTRACED: AbstractContextManager[Mapping[str, str]] = nullcontext({})
+
+
+@dataclass
+class _Shared:
+    """What can change after a blocking client and its asyncio client are created."""
+
+    sending: Callable[[Json], AbstractContextManager[Mapping[str, str]]] | None = None
+    """Surrounds each call that enqueues, and provides trace headers. It gets the job's fields if there is one job."""
 
 
 class AsyncClient:
@@ -58,6 +68,7 @@ class AsyncClient:
     def __init__(self, queue: str = "jobs", **options: Unpack[ClientOptions]) -> None:
         self._queue = Queue(queue, Transport(resolve(**options)))
         self._calls = Calls(self._queue)
+        self._shared = _Shared()
 
     @property
     def queue(self) -> str:
@@ -65,16 +76,20 @@ class AsyncClient:
 
     async def enqueue(self, type: str, payload: object = None, **options: Unpack[JobOptions]) -> AsyncJobHandle[Any]:
         """Returns once the job is stored. It has no effect if the queue knows a job with this key and id."""
-        fields = _identified(NewJob(type, payload, **options))
-        response = await self._send_creating(Request("POST", f"{self._queue.path}/jobs", to_json(fields)))
-        return self._handle(fields, response)
+        return await self._enqueue(self._identified(NewJob(type, payload, **options)))
+
+    async def _enqueue(self, fields: Json) -> AsyncJobHandle[Any]:
+        with self._sending(fields) as trace:
+            request = Request("POST", f"{self._queue.path}/jobs", to_json(_traced(fields, trace)))
+            return self._handle(fields, await self._send_creating(request))
 
     async def enqueue_many(self, jobs: Iterable[NewJob]) -> list[AsyncJobHandle[Any]]:
         """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored."""
         handles: list[AsyncJobHandle[Any]] = []
         try:
-            for chunk in _chunks(jobs):
-                await self._enqueue_chunk(chunk, handles)
+            with self._sending({}) as trace:
+                for chunk in _chunks(_traced(self._identified(job), trace) for job in jobs):
+                    await self._enqueue_chunk(chunk, handles)
         except (BrokerError, ProxyError) as error:
             if not handles:
                 raise
@@ -119,8 +134,10 @@ class AsyncClient:
 
     async def seal_batch(self, name: str, completion: NewJob) -> AsyncJobHandle[Any]:
         """Enqueues the job that runs once all jobs with `batch=name` have ended. Call it after enqueueing them."""
-        request = Request("POST", self._queue.path + path("batches", name, "seal"), to_json(job_fields(completion)))
-        return self._handle({}, await self._send_creating(request))
+        fields = job_fields(completion)
+        with self._sending(fields) as trace:
+            request = Request("POST", self._queue.path + path("batches", name, "seal"), to_json(_traced(fields, trace)))
+            return self._handle({}, await self._send_creating(request))
 
     async def get_batch(self, name: str) -> BatchStatus:
         """Counts the jobs of a batch."""
@@ -176,6 +193,16 @@ class AsyncClient:
 
     def _schedule_path(self, name: str) -> str:
         return path("topics", self.queue, "schedules", name)
+
+    def _identified(self, job: NewJob) -> Json:
+        """The id is chosen before the first attempt, so that a retry cannot store a second job."""
+        fields = job_fields(job)
+        if "id" not in fields:
+            fields["id"] = uuid.uuid4().hex
+        return fields
+
+    def _sending(self, fields: Json) -> AbstractContextManager[Mapping[str, str]]:
+        return self._shared.sending(fields) if self._shared.sending else _UNTRACED
 
     def _handle(self, fields: Json, enqueued: Json) -> AsyncJobHandle[Any]:
         return AsyncJobHandle(self, enqueued["id"], fields.get("key"), enqueued["created"])
@@ -285,19 +312,17 @@ class AsyncJobHandle(Generic[R]):
         await self._client._send(Request("POST", self._path(action), query=query, repeatable=repeatable))
 
 
-def _identified(job: NewJob) -> Json:
-    """The id is chosen before the first attempt, so that a retry cannot store a second job."""
-    fields = job_fields(job)
-    if "id" not in fields:
-        fields["id"] = uuid.uuid4().hex
-    return fields
+def _traced(fields: Json, trace: Mapping[str, str]) -> Json:
+    """A trace context that the caller has set takes precedence."""
+    if not trace or "traceparent" in fields.get("headers", ()):
+        return fields
+    return fields | {"headers": {**fields.get("headers", {}), **trace}}
 
 
-def _chunks(jobs: Iterable[NewJob]) -> Iterator[list[tuple[Json, bytes]]]:
+def _chunks(jobs: Iterable[Json]) -> Iterator[list[tuple[Json, bytes]]]:
     chunk: list[tuple[Json, bytes]] = []
     size = 0
-    for job in jobs:
-        fields = _identified(job)
+    for fields in jobs:
         item = to_json(fields)
         if chunk and (len(chunk) == ITEMS_MAX or size + len(item) > BODY_BYTES):
             yield chunk

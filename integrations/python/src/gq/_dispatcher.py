@@ -19,12 +19,14 @@ from typing import Any
 from . import _outcomes
 from ._app import Handler
 from ._codec import ITEMS_MAX, Json
+from ._events import Events
 from ._lease import Lease
 from ._log import LOG
 from ._outbox import Outbox, Report
+from ._outcomes import Outcome
 from ._prefetch import Prefetch
 from ._queue import Queue
-from ._runner import Outcome, Runner
+from ._runner import Runner
 
 _HOLD = 1.0
 """How long a job may wait for a handler before it is released to other workers."""
@@ -35,6 +37,7 @@ _TRIAL_QUIET = 0.25
 _SIGNAL_DELAY = 0.25
 """How much sooner than the worker itself a handler may notice a signal to their process group."""
 _HUNG_MAX = 1_000
+_EVENTS_MAX = 2 * ITEMS_MAX
 _READY_BYTES = 16 << 20
 
 
@@ -45,6 +48,7 @@ class Dispatcher:
         self,
         queue: Queue,
         handlers: Mapping[str, Handler[Any, Any]],
+        events: Events,
         handler_loop: asyncio.AbstractEventLoop,
         concurrency: int,
         prefetch: int,
@@ -53,7 +57,7 @@ class Dispatcher:
         self._handlers = handlers
         self._concurrency = concurrency
         self._prefetch = Prefetch(concurrency, prefetch)
-        self._runner = Runner(handler_loop, self._returned)
+        self._runner = Runner(handler_loop, self._announce, self._returned)
         self._ready: deque[Lease] = deque()
         self._ready_bytes = 0
         self._trial: Lease | None = None
@@ -64,12 +68,15 @@ class Dispatcher:
         self._accepting = True
         self.has_interrupted = False
         self.running: set[Lease] = set()
+        self.events = events
         self.outbox = Outbox(queue, self._reported)
         self.changed = asyncio.Event()
 
     def wanted(self) -> int:
         """Returns how many jobs to lease: none until half of the buffer is used, because each request has a cost."""
         if self.outbox.full or self._ready_bytes > _READY_BYTES or self._trial_blocks_leasing():
+            return 0
+        if self.events.backlog > _EVENTS_MAX:
             return 0
         target = self._free() + self._prefetch.size
         return min(ITEMS_MAX, target - len(self._ready)) if 2 * len(self._ready) <= target else 0
@@ -80,7 +87,7 @@ class Dispatcher:
                 self._release(lease)
             elif lease.job.type not in self._handlers:
                 error = LookupError(f"The worker has no handler for the job type {lease.job.type!r}.")
-                self._settle(lease, _outcomes.failure(lease.job, error))
+                self._settle(lease, _outcomes.raised(lease.job, error))
             elif self._is_running(lease):
                 self._release(lease, delay=_HOLD)
             elif not lease.suspect:
@@ -125,6 +132,7 @@ class Dispatcher:
 
     def close(self) -> None:
         self._runner.close()
+        self.events.close()
 
     def _free(self) -> int:
         return self._concurrency - len(self.running)
@@ -191,18 +199,18 @@ class Dispatcher:
         if outcome.signalled and lease.open:
             if lease.timer:
                 lease.timer.cancel()
-            self._loop.call_later(_SIGNAL_DELAY, self._child_was_signalled, lease, outcome.settlement)
+            self._loop.call_later(_SIGNAL_DELAY, self._child_was_signalled, lease, outcome)
         else:
-            self._finish(lease, outcome.settlement)
+            self._finish(lease, outcome)
 
-    def _child_was_signalled(self, lease: Lease, failure: Json) -> None:
+    def _child_was_signalled(self, lease: Lease, failure: Outcome) -> None:
         if not self._accepting and lease.open:
             LOG.warning("job released because the signal ended its child type=%r id=%r", lease.job.type, lease.job.id)
             self._release(lease)
         self._finish(lease, failure)
 
-    def _finish(self, lease: Lease, settlement: Json) -> None:
-        self._settle(lease, settlement)
+    def _finish(self, lease: Lease, outcome: Outcome) -> None:
+        self._settle(lease, outcome)
         self._hung.discard(lease)
         if self._interrupted.get(lease.identity) is lease:
             del self._interrupted[lease.identity]
@@ -225,7 +233,7 @@ class Dispatcher:
             lease.timer = self._loop.call_later(left, self._timed_out, lease, timeout)
             return
         else:
-            self._settle(lease, _outcomes.timeout(lease.job, timeout, self._runner.stack(lease)))
+            self._settle(lease, _outcomes.timeout(lease.job, timeout, self._runner.trace(lease)))
         self._interrupt(lease)
 
     def _interrupt(self, lease: Lease) -> None:
@@ -251,13 +259,24 @@ class Dispatcher:
             self.outbox.add(lease, lease.extension())
 
     def _release(self, lease: Lease, delay: float = 0) -> None:
-        self._settle(lease, {"release": {"delay_ms": int(delay * 1000)}})
+        self._settle(lease, _outcomes.release(delay))
 
-    def _settle(self, lease: Lease, settlement: Json) -> None:
+    def _settle(self, lease: Lease, outcome: Outcome) -> None:
         if lease.open:
-            lease.open = False
+            self._close(lease, outcome)
             lease.settling = True
-            self.outbox.add(lease, settlement)
+            self.outbox.add(lease, outcome.settlement)
+
+    def _close(self, lease: Lease, outcome: Outcome) -> None:
+        if lease.called_at is not None and self.events.observed:
+            self._announce(lease)
+            self.events.emit(outcome.event, lease.job, outcome.details)
+        lease.open = False
+
+    def _announce(self, lease: Lease) -> None:
+        if lease.open and not lease.announced:
+            lease.announced = True
+            self.events.emit("started", lease.job)
 
     def _end_trial_if_over(self) -> None:
         trial = self._trial
@@ -276,7 +295,7 @@ class Dispatcher:
             lease.renewed(requested_at, self._loop.time())
         elif lease.open:
             LOG.info("job cancelled or lease expired type=%r id=%r cause=%s", job.type, job.id, problem["detail"])
-            lease.open = False
+            self._close(lease, _outcomes.release())
             if lease in self.running:
                 self._interrupt(lease)
         self._end_trial_if_over()

@@ -93,9 +93,22 @@ class RetryError(Exception):
 
     def __init__(self, message: str, delay: float | timedelta) -> None:
         super().__init__(message, delay)
-        self.delay = delay if isinstance(delay, timedelta) else timedelta(seconds=delay)
-        if not timedelta(0) <= self.delay <= _DELAY_MAX:
-            raise ValueError(f"delay: {delay} (expected: 0 to {_DELAY_MAX.days} days)")
+        self.delay = _checked(delay)
 
     def __str__(self) -> str:
         return str(self.args[0])
+
+
+class Snooze(Exception):
+    """Raise it in a handler to run the job again after `delay` seconds, without using an attempt."""
+
+    def __init__(self, delay: float | timedelta) -> None:
+        super().__init__(delay)
+        self.delay = _checked(delay)
+
+
+def _checked(delay: float | timedelta) -> timedelta:
+    duration = delay if isinstance(delay, timedelta) else timedelta(seconds=delay)
+    if not timedelta(0) <= duration <= _DELAY_MAX:
+        raise ValueError(f"delay: {delay} (expected: 0 to {_DELAY_MAX.days} days)")
+    return duration

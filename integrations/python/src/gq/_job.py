@@ -16,7 +16,8 @@ _PROGRESS_MAX = 500
 class Job:
     """One attempt at a job. The worker passes it to a handler that has a second parameter. Thread-safe."""
 
-    def __init__(self, lease: Json) -> None:
+    def __init__(self, lease: Json, queue: str = "") -> None:
+        self.queue = queue
         self.id: str = lease.get("job_id", "")
         self.type: str = lease.get("type", "")
         self.attempt: int = lease["attempt"]

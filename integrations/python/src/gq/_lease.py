@@ -14,9 +14,9 @@ _TRUST = 0.25
 class Lease:
     """Times are those of the event loop. Expiry counts from the request, because the grant cannot be earlier."""
 
-    def __init__(self, fields: Json, requested_at: float, received_at: float) -> None:
+    def __init__(self, job: Job, fields: Json, requested_at: float, received_at: float) -> None:
         self.id: str = fields["lease"]
-        self.job = Job(fields)
+        self.job = job
         record = fields["record"]
         self.identity = (self.job.id, self.job.key) if self.job.id else (record["partition"], record["offset"])
         """The same for all attempts of a job."""
@@ -33,6 +33,8 @@ class Lease:
         self.timer: asyncio.TimerHandle | None = None
         self.open = True
         """False once the attempt has an outcome, or the lease is lost."""
+        self.announced = False
+        """Whether the listeners were notified of the start."""
         self.renewing = False
         self.settling = False
         self._renewed_at = requested_at

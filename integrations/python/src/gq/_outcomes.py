@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import os
 import traceback
 from collections.abc import Sequence
 from concurrent.futures import BrokenExecutor
 from subprocess import CalledProcessError
 from types import FrameType, TracebackType
+from typing import NamedTuple
 
 from ._codec import Json, millis, shorten, to_json
-from ._errors import PermanentError, RetryError
+from ._errors import PermanentError, RetryError, Snooze
+from ._hooks import EventName
 from ._job import Job
 from ._log import LOG
 from ._signals import SIGNALS
@@ -23,13 +26,26 @@ _CHAIN_MAX = 8
 _PACKAGE = os.path.dirname(__file__) + os.sep
 
 # The broker records a result as dropped only if it is too large, so this is the shortest that has that effect.
-_DROPPED: Json = {"complete": {"result": " " * (_RESULT_BYTES_MAX + 1)}}
+_DROPPED: Json = {"result": " " * (_RESULT_BYTES_MAX + 1)}
 
 
-def completion(job: Job, result: object) -> Json:
+class Outcome(NamedTuple):
+    settlement: Json
+    event: EventName
+    details: tuple[object, ...] = ()
+    """What the event's listeners receive after the job."""
+    signalled: bool = False
+    """Whether it is a failure that a signal to the worker's process group would cause."""
+
+
+def completion(job: Job, result: object) -> Outcome:
     LOG.debug("job completed type=%r id=%r attempt=%d", job.type, job.id, job.attempt)
+    return Outcome({"complete": _result_fields(job, result)}, "completed", (result,))
+
+
+def _result_fields(job: Job, result: object) -> Json:
     if result is None:
-        return {"complete": {}}
+        return {}
     try:
         encoded = to_json(result)
     except BaseException as error:
@@ -38,29 +54,37 @@ def completion(job: Job, result: object) -> Json:
     if len(encoded) > _RESULT_BYTES_MAX:
         LOG.warning("result dropped because it exceeds 64 KB type=%r id=%r bytes=%d", job.type, job.id, len(encoded))
         return _DROPPED
-    return {"complete": {"result": encoded.decode()}}
+    return {"result": encoded.decode()}
 
 
-def failure(job: Job, error: BaseException) -> Json:
+def release(delay: float = 0) -> Outcome:
+    return Outcome({"release": {"delay_ms": int(delay * 1000)}}, "released")
+
+
+def raised(job: Job, error: BaseException) -> Outcome:
     """Never raises, whatever the error's own methods do."""
     fields: Json = {"cause": type(error).__name__[:_SUMMARY_MAX]}
+    signalled = False
     with contextlib.suppress(BaseException):
+        if isinstance(error, Snooze):
+            LOG.debug("job snoozed type=%r id=%r delay=%s", job.type, job.id, error.delay)
+            return Outcome({"release": {"delay_ms": millis("delay", error.delay)}}, "snoozed", (error.delay,))
         if isinstance(error, PermanentError):
             fields["retry"] = False
         elif isinstance(error, RetryError):
             fields["delay_ms"] = millis("delay", error.delay)
+        signalled = _caused_by_signal(error)
     with contextlib.suppress(BaseException):
         frames = _handler_frames(error.__traceback__)
         LOG.warning(
             "job failed type=%r id=%r attempt=%d", job.type, job.id, job.attempt, exc_info=(type(error), error, frames)
         )
-        summary = f"{type(error).__name__}: {_message(error)}"
-        fields["cause"] = _cause(summary, [])
-        fields["cause"] = _cause(summary, traceback.format_exception(type(error), error, frames))
-    return {"fail": fields}
+        fields["cause"] = _cause(error, [])
+        fields["cause"] = _cause(error, traceback.format_exception(type(error), error, frames))
+    return Outcome({"fail": fields}, "failed", (error,), signalled)
 
 
-def caused_by_signal(error: BaseException | None) -> bool:
+def _caused_by_signal(error: BaseException | None) -> bool:
     """Whether a child process may have ended because its whole process group received SIGTERM or SIGINT."""
     for _ in range(_CHAIN_MAX):
         if error is None or isinstance(error, PermanentError):
@@ -73,30 +97,51 @@ def caused_by_signal(error: BaseException | None) -> bool:
     return False
 
 
-def timeout(job: Job, seconds: float, stack: Sequence[tuple[FrameType, int]]) -> Json:
-    """Takes the handler's stack, outermost frame first, to show where it was."""
+def timeout(job: Job, seconds: float, trace: Sequence[str]) -> Outcome:
     LOG.warning("job timed out type=%r id=%r attempt=%d timeout=%gs", job.type, job.id, job.attempt, seconds)
-    first = max((index + 1 for index, (frame, _) in enumerate(stack) if frame.f_code.co_name == "_invoke"), default=0)
-    trace = ["Traceback (most recent call last):\n", *traceback.StackSummary.extract(iter(stack[first:])).format()]
-    return {"fail": {"cause": _cause(f"TimeoutError: not done within {seconds:g} s", trace if stack else [])}}
+    error = TimeoutError(f"not done within {seconds:g} s")
+    return Outcome({"fail": {"cause": _cause(error, trace)}}, "failed", (error,))
+
+
+def trace(stack: Sequence[tuple[FrameType, int]]) -> list[str]:
+    """Formats the frames that the package has called. The stack has the outermost frame first."""
+    called = itertools.dropwhile(lambda each: not _is_ours(each[0]), stack)
+    lines = traceback.StackSummary.extract(each for each in called if not _is_ours(each[0])).format()
+    return ["Traceback (most recent call last):\n", *lines] if lines else []
+
+
+def summary(error: BaseException) -> str:
+    """Returns the error's type and message in one line."""
+    line = " ".join(f"{type(error).__name__}: {_message(error)}".splitlines()).rstrip(": ")
+    return shorten(line, _SUMMARY_MAX, head=_SUMMARY_MAX - 1)
+
+
+def _is_ours(frame: FrameType) -> bool:
+    return frame.f_code.co_filename.startswith(_PACKAGE)
 
 
 def _handler_frames(frames: TracebackType | None) -> TracebackType | None:
-    while frames is not None and frames.tb_frame.f_code.co_filename.startswith(_PACKAGE):
+    """Omits the package's frames, of which there are several between each middleware and the next."""
+    entries = []
+    while frames is not None:
+        entries.append(frames)
         frames = frames.tb_next
+    for entry in reversed(entries):
+        if not _is_ours(entry.tb_frame):
+            frames = TracebackType(frames, entry.tb_frame, entry.tb_lasti, entry.tb_lineno)
     return frames
 
 
 def _message(error: BaseException) -> str:
     try:
         return str(error)
-    except Exception:
+    except BaseException:
         return "<the message cannot be printed>"
 
 
-def _cause(summary: str, trace: Sequence[str]) -> str:
+def _cause(error: BaseException, trace: Sequence[str]) -> str:
     """Keeps the outermost frames, which name the handler's line, and more of the innermost ones."""
-    line = shorten(" ".join(summary.splitlines()).rstrip(": "), _SUMMARY_MAX, head=_SUMMARY_MAX - 1)
+    line = summary(error)
     # A long message would otherwise displace all frames.
     parts = (shorten(part, 1_000, head=800) for part in trace)
     return shorten(f"{line}\n{''.join(parts)}".rstrip(), _CAUSE_MAX, head=len(line) + 800)

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from ._codec import Json, to_json
 from ._dispatcher import Dispatcher
 from ._errors import GqError, NotFoundError, ProxyError, TlsError, TokenError, UnavailableError
+from ._job import Job
 from ._lease import Lease
 from ._log import LOG
 from ._queue import MISSING, Queue
@@ -18,7 +19,7 @@ _POLL = 2.0
 _TICK = 0.2
 _OUTAGE_PAUSE = 1.0
 _FLUSH = 5.0
-"""How long a stopping worker waits for the brokers to confirm its last settlements."""
+"""How long a stopping worker waits for the brokers to confirm its last settlements, and for its listeners."""
 
 
 class Session:
@@ -60,6 +61,7 @@ class Session:
             await self._until(
                 lambda: not dispatcher.outbox.unconfirmed or sending.done() or self._passed(flush_deadline)
             )
+            await self._until(lambda: not dispatcher.events.backlog or self._passed(flush_deadline))
         finally:
             for task in tasks:
                 task.cancel()
@@ -135,7 +137,7 @@ class Session:
             Request("POST", f"{self._queue.path}/leases", body, wait=wait, retry_timeout=_POLL)
         )
         received_at = self._loop.time()
-        leases = [Lease(item, requested_at, received_at) for item in response["items"]]
+        leases = [Lease(Job(item, self._queue.name), item, requested_at, received_at) for item in response["items"]]
         if leases:
             self._lease = leases[-1].duration_ms / 1000
         dispatcher.receive(leases)

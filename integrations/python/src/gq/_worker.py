@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from ._app import App
 from ._codec import ITEMS_MAX, Duration, seconds
 from ._dispatcher import Dispatcher
+from ._events import Events
 from ._io import io_thread
 from ._session import Session
 from ._signals import stopping_on_signals
@@ -53,6 +54,7 @@ class Worker:
         self._handlers = {type: handler for type, handler in app._handlers.items() if types is None or type in types}
         if not self._handlers:
             raise ValueError("The worker has no handlers. Register one with @app.handler, or import its module.")
+        self._hooks = app._hooks
         self._queue = app.aio._queue
         self._concurrency = concurrency
         self._prefetch = prefetch
@@ -105,7 +107,8 @@ class Worker:
         if self._session:
             raise RuntimeError("A worker runs only once. Create another one.")
         name = f"{self._name}-{os.getpid()}-{uuid.uuid4().hex[:6]}"
-        dispatcher = Dispatcher(self._queue, self._handlers, handler_loop, self._concurrency, self._prefetch)
+        events = Events(self._hooks, handler_loop)
+        dispatcher = Dispatcher(self._queue, self._handlers, events, handler_loop, self._concurrency, self._prefetch)
         identity = {"worker": name, "types": sorted(self._handlers), "tags": self._tags}
         self._dispatcher = dispatcher
         self._session = Session(self._queue, dispatcher, identity)

@@ -1,0 +1,80 @@
+"""The wrapper around every attempt."""
+
+from __future__ import annotations
+
+import asyncio
+from functools import partial
+from typing import Any
+
+from . import _outcomes
+from ._app import Handler
+from ._bridge import Bridge
+from ._hooks import Scopes
+from ._job import Job
+from ._outcomes import Outcome
+
+
+class Execution:
+    """Calls the middleware and the handler, and returns an outcome whatever they do.
+
+    The caller provides a context that no other attempt uses.
+    """
+
+    def __init__(self, handler: Handler[Any, Any], job: Job, loop: asyncio.AbstractEventLoop, scopes: Scopes) -> None:
+        self.job = job
+        self._handler = handler
+        self._layers = tuple(handler._hooks.around_async if handler._is_async else handler._hooks.around_blocking)
+        self._bridge = Bridge(loop, scopes)
+
+    @property
+    def needs_thread(self) -> bool:
+        return not self._handler._is_async or not all(layer.is_async for layer in self._layers)
+
+    def run(self) -> Outcome:
+        """Blocks, so it cannot be called on the event loop."""
+        try:
+            outcome: Outcome = self._bridge.run(lambda: _outcomes.completion(self.job, self._call(0)))
+        except BaseException as error:
+            return self._raised(error)
+        return outcome
+
+    async def run_async(self) -> Outcome:
+        """For an execution that needs no thread."""
+        try:
+            result = await self._bridge.run_async(partial(self._await, 0))
+        except BaseException as error:
+            return self._raised(error)
+        return _outcomes.completion(self.job, result)
+
+    def interrupt(self) -> None:
+        self.job._cancelled.set()
+        self._bridge.cancel()
+
+    def trace(self) -> list[str]:
+        """Returns where the handler is."""
+        return _outcomes.trace(self._bridge.stack())
+
+    def _is_async(self, depth: int) -> bool:
+        return self._layers[depth].is_async if depth < len(self._layers) else self._handler._is_async
+
+    def _step(self, depth: int, continuation: Any) -> Any:
+        if depth == len(self._layers):
+            return self._handler._invoke(self.job)
+        return self._layers[depth].function(self.job, partial(continuation, depth + 1))
+
+    def _call(self, depth: int) -> Any:
+        if self._is_async(depth):
+            return self._bridge.on_loop(partial(self._await, depth))
+        return self._bridge.resolve(self._step(depth, self._call))
+
+    async def _await(self, depth: int) -> Any:
+        if not self._is_async(depth):
+            return await self._bridge.on_thread(partial(self._call, depth))
+        result = await self._step(depth, self._await)
+        # Async middleware that returns next() without awaiting it would otherwise complete a job that has not run.
+        return await result if depth < len(self._layers) and asyncio.iscoroutine(result) else result
+
+    def _raised(self, error: BaseException) -> Outcome:
+        if self.job.cancelled and isinstance(error, asyncio.CancelledError | GeneratorExit):
+            return _outcomes.release()
+        return _outcomes.raised(self.job, error)
