@@ -44,6 +44,11 @@ def run(*command: str | Path, stdin: str = "", env: Mapping[str, str] | None = N
     return done.stdout
 
 
+def is_gone(pid: int) -> bool:
+    state = subprocess.run(["ps", "-o", "stat=", "-p", str(pid)], capture_output=True, text=True).stdout
+    return state[:1] in ("", "Z")
+
+
 @dataclass
 class Broker:
     offset: int

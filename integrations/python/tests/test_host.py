@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 import gq
-from harness import PATIENCE, Broker, WorkerProcess, eventually, run, working
+from harness import PATIENCE, Broker, WorkerProcess, eventually, is_gone, run, working
 
 
 def run_program(source: str, broker: Broker, queue: str) -> list[str]:
@@ -190,7 +190,6 @@ def test_process_exits_after_the_drain_despite_executors(
         worker.terminate()
         assert worker.exit_code() == 0
         worker.await_log("atexit ran")
-        state = ["ps", "-o", "stat=", "-p", pid]
-        eventually(lambda: subprocess.run(state, capture_output=True, text=True).stdout[:1] in ("", "Z"))
+        eventually(lambda: is_gone(int(pid)))
 
     assert (job.status().state, job.status().attempts) == ("pending", 0)

@@ -468,3 +468,15 @@ def test_worker_rejects_a_queue_without_jobs(broker: Broker, queue: str) -> None
 
     with pytest.raises(gq.GqError, match="not a job queue"):
         gq.Worker(app).run()
+
+
+def test_error_in_one_queue_stops_the_worker_of_several(app: gq.App, broker: Broker) -> None:
+    broker.api("PUT", f"/queues/{app.queue}-plain", {"partitions": 1})
+    plain = gq.App(f"{app.queue}-plain", url=broker.url)
+    app.handler("t")(lambda: None)
+    with pytest.raises(ValueError, match=f"no handlers for the queue {plain.queue}"):
+        gq.Worker([app, plain])
+    plain.handler("u")(lambda: None)
+
+    with pytest.raises(gq.GqError, match="not a job queue"):
+        gq.Worker([app, plain]).run()

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import functools
 import inspect
+import weakref
 from collections.abc import Callable, Coroutine
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
 
 from ._blocking import Client, JobHandle
 from ._client import AsyncJobHandle
 from ._codec import seconds
-from ._hooks import EventName, Hooks, Middleware, layer, require_parameters
+from ._hooks import EventName, Hooks, Layer, Middleware, layer, require_parameters
 from ._job import Job
 from ._models import JobOptions, NewJob, job_fields
 from ._settings import ClientOptions
@@ -24,6 +25,9 @@ M = TypeVar("M", bound=Middleware)
 
 _HANDLER_DEFAULTS = ("timeout", "max_attempts", "priority", "tags")
 _EVENT_DETAILS = {"started": (), "completed": ("result",), "failed": ("error",), "snoozed": ("delay",), "released": ()}
+
+APPS: weakref.WeakSet[App] = weakref.WeakSet()
+"""All apps of this process, among which a child process finds its handlers."""
 
 
 class Handler(Generic[P, R]):
@@ -42,6 +46,7 @@ class Handler(Generic[P, R]):
         self._timeout = seconds("timeout", defaults.get("timeout") or 0)
         self._is_async = inspect.iscoroutinefunction(function)
         self._arity = _arity(type, function)
+        self._process: bool | None = None
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
         return self._function(*args, **kwargs)
@@ -57,6 +62,10 @@ class Handler(Generic[P, R]):
     async def enqueue_async(self, payload: P | None = None, **options: Unpack[JobOptions]) -> AsyncJobHandle[R]:
         """Works like enqueue, for asyncio."""
         return await self._client.aio.enqueue(self.type, payload, **(self._defaults | options))
+
+    @property
+    def _layers(self) -> list[Layer]:
+        return self._hooks.around_async if self._is_async else self._hooks.around_blocking
 
     def _invoke(self, job: Job) -> Any:
         return self._function(*(job.payload, job)[: self._arity]) if self._arity else self._function()
@@ -98,6 +107,7 @@ class App(Client):
         super().__init__(queue, **options)
         self._handlers: dict[str, Handler[Any, Any]] = {}
         self._hooks = Hooks()
+        APPS.add(self)
 
     def use(self, middleware: M, for_async: Middleware | None = None) -> M:
         """Wraps every attempt in a blocking or async function of (job, next). The first one added is outermost.
@@ -121,11 +131,12 @@ class App(Client):
         require_parameters(f"A listener of {name}", listener, "job", *_EVENT_DETAILS[name])
         self._hooks.listeners.setdefault(name, []).append(listener)
 
-    def handler(self, type: str, **defaults: Unpack[JobOptions]) -> _Decorator:
+    def handler(self, type: str, *, process: bool | None = None, **defaults: Unpack[JobOptions]) -> _Decorator:
         """Registers a blocking or async function that takes (), (payload) or (payload, job) for a job type.
 
         `timeout`, `max_attempts`, `priority` and `tags` are defaults for the jobs that are created through the handler.
-        The worker also applies `timeout` to any other job of this type that has none.
+        The worker also applies `timeout` to any other job of this type that has none. `process` sets whether it runs
+        the function in a child process, and overrides the worker's `processes`.
         """
         if not isinstance(type, str):
             raise TypeError('The decorator needs a job type, as in @app.handler("send-mail").')
@@ -137,6 +148,7 @@ class App(Client):
             if type in self._handlers:
                 raise ValueError(f"The job type {type!r} already has a handler.")
             self._handlers[type] = Handler(self, type, function, defaults)
+            self._handlers[type]._process = process
             return self._handlers[type]
 
         return register

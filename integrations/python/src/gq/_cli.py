@@ -8,6 +8,7 @@ import logging
 import os
 import sys
 from collections.abc import Sequence
+from functools import partial
 
 from . import __version__
 from ._app import App
@@ -32,6 +33,7 @@ environment, unless the App sets these itself:
 examples:
   %(prog)s tasks
   %(prog)s shop.jobs:mail_app --concurrency 32 --type send-mail
+  %(prog)s shop.jobs:mail_app shop.jobs:report_app --processes
 
 exit codes: 0 after a drain; 1 after an error that no retry can fix; 2 for a usage error"""
 
@@ -48,17 +50,13 @@ def main(arguments: Sequence[str] | None = None, prog: str = "gq-py") -> int:
     )
     _add_options(command)
     options = parser.parse_args(arguments)
-    app = _load(options.app, command)
-    # After the import, so that an application's own logging configuration takes precedence.
-    logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s %(name)s: %(message)s")
-    # By default, dictConfig and fileConfig disable the loggers that exist, which ours did before the import.
-    LOG.logger.disabled = False
-    if options.log_level:
-        LOG.logger.setLevel(options.log_level.upper())
+    apps = [_load(target, command) for target in options.apps]
+    _configure_logging(options.log_level)
     try:
         worker = Worker(
-            app,
+            apps,
             concurrency=options.concurrency,
+            processes=options.processes,
             prefetch=options.prefetch,
             drain_timeout=options.drain_timeout,
             types=options.types,
@@ -67,6 +65,8 @@ def main(arguments: Sequence[str] | None = None, prog: str = "gq-py") -> int:
         )
     except ValueError as error:
         command.error(str(error))
+    worker._child_setup += [partial(importlib.import_module, target.partition(":")[0]) for target in options.apps]
+    worker._child_setup.append(partial(_configure_logging, options.log_level))
     code = 1
     try:
         worker.run()
@@ -78,16 +78,34 @@ def main(arguments: Sequence[str] | None = None, prog: str = "gq-py") -> int:
     return code
 
 
+def _configure_logging(level: str | None) -> None:
+    """Called after the imports, so that an application's own configuration takes precedence."""
+    logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s %(name)s: %(message)s")
+    # By default, dictConfig and fileConfig disable the loggers that exist, which ours did before the import.
+    LOG.logger.disabled = False
+    if level:
+        LOG.logger.setLevel(level.upper())
+
+
 def _add_options(command: argparse.ArgumentParser) -> None:
     add = command.add_argument
-    add("app", metavar="MODULE[:APP]", help="The module to import. APP names the App if the module has several.")
+    add(
+        "apps",
+        nargs="+",
+        metavar="MODULE[:APP]",
+        help="The module to import. APP names the App if the module has several. Give one for each queue.",
+    )
     add(
         "-c",
         "--concurrency",
         type=int,
-        default=CONCURRENCY,
         metavar="N",
-        help="Maximum number of jobs that run at a time (default: %(default)s).",
+        help=f"Maximum number of running jobs of each queue (default: {CONCURRENCY}, or the cores with --processes).",
+    )
+    add(
+        "--processes",
+        action="store_true",
+        help="Run handlers in child processes, which are killed on timeout or cancellation.",
     )
     add(
         "--prefetch",

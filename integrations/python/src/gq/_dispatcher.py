@@ -13,11 +13,12 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from . import _outcomes
 from ._app import Handler
+from ._children import Children
 from ._codec import ITEMS_MAX, Json
 from ._events import Events
 from ._lease import Lease
@@ -49,6 +50,7 @@ class Dispatcher:
         queue: Queue,
         handlers: Mapping[str, Handler[Any, Any]],
         events: Events,
+        children: Children,
         handler_loop: asyncio.AbstractEventLoop,
         concurrency: int,
         prefetch: int,
@@ -57,7 +59,7 @@ class Dispatcher:
         self._handlers = handlers
         self._concurrency = concurrency
         self._prefetch = Prefetch(concurrency, prefetch)
-        self._runner = Runner(handler_loop, self._announce, self._returned)
+        self._runner = Runner(handler_loop, children, self._announce, self._returned)
         self._ready: deque[Lease] = deque()
         self._ready_bytes = 0
         self._trial: Lease | None = None
@@ -127,8 +129,7 @@ class Dispatcher:
         for lease in self.running:
             if lease.open:
                 LOG.warning("job released because the worker is stopping type=%r id=%r", lease.job.type, lease.job.id)
-                self._release(lease)
-            self._interrupt(lease)
+            self._end(lease, _outcomes.release)
 
     def close(self) -> None:
         self._runner.close()
@@ -196,7 +197,9 @@ class Dispatcher:
         self._runner.start(handler, lease)
 
     def _returned(self, lease: Lease, outcome: Outcome) -> None:
-        if outcome.signalled and lease.open:
+        if lease.verdict:
+            self._finish(lease, lease.verdict())
+        elif outcome.signalled and lease.open:
             if lease.timer:
                 lease.timer.cancel()
             self._loop.call_later(_SIGNAL_DELAY, self._child_was_signalled, lease, outcome)
@@ -228,16 +231,22 @@ class Dispatcher:
     def _timed_out(self, lease: Lease, timeout: float) -> None:
         if lease.claim():
             LOG.warning("job released because its handler could not start type=%r id=%r", lease.job.type, lease.job.id)
-            self._release(lease)
+            self._end(lease, _outcomes.release)
         elif (left := timeout - (time.monotonic() - lease.called_at if lease.called_at else 0)) > 0:
             lease.timer = self._loop.call_later(left, self._timed_out, lease, timeout)
-            return
         else:
-            self._settle(lease, _outcomes.timeout(lease.job, timeout, self._runner.trace(lease)))
+            self._end(lease, lambda: _outcomes.timeout(lease.job, timeout, self._runner.trace(lease)))
+
+    def _end(self, lease: Lease, outcome: Callable[[], Outcome]) -> None:
+        """Reports only once a child process is dead, so that no worker can start the job beside it."""
+        if lease.in_child:
+            lease.verdict = lease.verdict or outcome
+        else:
+            self._settle(lease, outcome())
         self._interrupt(lease)
 
     def _interrupt(self, lease: Lease) -> None:
-        self.has_interrupted = True
+        self.has_interrupted |= not lease.in_child
         self._interrupted[lease.identity] = lease
         self._runner.interrupt(lease)
         if lease.timer:
@@ -245,6 +254,8 @@ class Dispatcher:
         lease.timer = self._loop.call_later(_GRACE, self._abandon, lease)
 
     def _abandon(self, lease: Lease) -> None:
+        if lease.verdict:
+            self._settle(lease, lease.verdict())
         if len(self._hung) >= _HUNG_MAX and self._accepting:
             LOG.error("too many hung handlers, restart this worker hung=%d", len(self._hung))
             return

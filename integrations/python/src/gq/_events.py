@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable
 
 from ._bridge import Bridge
 from ._hooks import EventName, Hooks, Scopes
@@ -31,7 +31,7 @@ class Events:
     def backlog(self) -> int:
         return self._emitted - self._delivered
 
-    def emit(self, name: EventName, job: Job, details: Sequence[object] = ()) -> None:
+    def emit(self, name: EventName, job: Job, details: Iterable[object] = ()) -> None:
         def deliver() -> None:
             notify(self._hooks, name, job, details, self._loop, self._hooks.scopes)
             self._delivered += 1
@@ -45,7 +45,7 @@ class Events:
 
 
 def notify(
-    hooks: Hooks, name: EventName, job: Job, details: Sequence[object], loop: asyncio.AbstractEventLoop, scopes: Scopes
+    hooks: Hooks, name: EventName, job: Job, details: Iterable[object], loop: asyncio.AbstractEventLoop, scopes: Scopes
 ) -> None:
     """Blocks until the listeners have returned, and never raises."""
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextvars
 from functools import partial
 from typing import Any
 
@@ -15,20 +16,21 @@ from ._outcomes import Outcome
 
 
 class Execution:
-    """Calls the middleware and the handler, and returns an outcome whatever they do.
-
-    The caller provides a context that no other attempt uses.
-    """
+    """Calls the middleware and the handler, and returns an outcome whatever they do."""
 
     def __init__(self, handler: Handler[Any, Any], job: Job, loop: asyncio.AbstractEventLoop, scopes: Scopes) -> None:
         self.job = job
         self._handler = handler
-        self._layers = tuple(handler._hooks.around_async if handler._is_async else handler._hooks.around_blocking)
+        self._layers = tuple(handler._layers)
         self._bridge = Bridge(loop, scopes)
 
     @property
     def needs_thread(self) -> bool:
         return not self._handler._is_async or not all(layer.is_async for layer in self._layers)
+
+    def context(self, of_worker: contextvars.Context) -> contextvars.Context:
+        """Returns the context in which to run. An async handler inherits one like any task, and a thread does not."""
+        return of_worker.copy() if self._handler._is_async else contextvars.Context()
 
     def run(self) -> Outcome:
         """Blocks, so it cannot be called on the event loop."""

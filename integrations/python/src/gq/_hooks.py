@@ -34,6 +34,8 @@ class Hooks:
     around_async: list[Layer] = field(default_factory=list)
     listeners: dict[EventName, list[Callable[..., object]]] = field(default_factory=dict)
     scopes: Scopes = field(default_factory=Scopes)
+    child_setup: list[Callable[[], object]] = field(default_factory=list)
+    """What a child process calls before it imports the handlers' modules. It must be picklable."""
 
 
 def layer(function: Middleware) -> Layer:

@@ -26,6 +26,7 @@ class Job:
         """The batch that counts this job."""
         self.batch_result: BatchResult | None = batch_result(lease["batch_result"]) if "batch_result" in lease else None
         """For a completion job, how the jobs of its batch ended."""
+        self._fields = lease
         self._record: Json = lease["record"]
         self._progress = ""
         self._cancelled = threading.Event()

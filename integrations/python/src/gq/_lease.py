@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable, Sequence
 
 from ._codec import Json
 from ._job import Job
+from ._outcomes import Outcome
 
 _TRUST = 0.25
 """How long a job may wait in the worker before the broker has to confirm that it was not cancelled."""
@@ -29,7 +31,12 @@ class Lease:
         self.started_at: float | None = None
         """When the job was given a slot."""
         self.called_at: float | None = None
-        """When its handler was called, which waits for a thread or for the application's event loop."""
+        """When its handler was called, which waits for a thread, a child process or the application's event loop."""
+        self.in_child = False
+        self.trace: Sequence[str] = ()
+        """Where its handler was in the child process when it was interrupted."""
+        self.verdict: Callable[[], Outcome] | None = None
+        """The outcome to report once its child process is dead."""
         self.timer: asyncio.TimerHandle | None = None
         self.open = True
         """False once the attempt has an outcome, or the lease is lost."""

@@ -6,7 +6,7 @@ import contextlib
 import itertools
 import os
 import traceback
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from concurrent.futures import BrokenExecutor
 from subprocess import CalledProcessError
 from types import FrameType, TracebackType
@@ -32,7 +32,7 @@ _DROPPED: Json = {"result": " " * (_RESULT_BYTES_MAX + 1)}
 class Outcome(NamedTuple):
     settlement: Json
     event: EventName
-    details: tuple[object, ...] = ()
+    details: Iterable[object] = ()
     """What the event's listeners receive after the job."""
     signalled: bool = False
     """Whether it is a failure that a signal to the worker's process group would cause."""

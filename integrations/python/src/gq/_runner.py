@@ -1,4 +1,4 @@
-"""Runs blocking handlers on threads, and async handlers on the application's event loop."""
+"""Runs blocking handlers on threads, async handlers on the application's event loop, or either in a child process."""
 
 from __future__ import annotations
 
@@ -6,12 +6,13 @@ import asyncio
 import contextvars
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any, Generic, TypeVar
 
 from . import _outcomes
 from ._app import Handler
+from ._children import Children, Work
 from ._execution import Execution
 from ._lease import Lease
 from ._outcomes import Outcome
@@ -52,10 +53,12 @@ class Runner:
     def __init__(
         self,
         handler_loop: asyncio.AbstractEventLoop,
+        children: Children,
         on_call: Callable[[Lease], None],
         on_return: Callable[[Lease, Outcome], None],
     ) -> None:
         self._handler_loop = handler_loop
+        self._children = children
         self._context = contextvars.copy_context()
         self._on_return = on_return
         self._calls = _Mailbox(asyncio.get_running_loop(), on_call)
@@ -66,9 +69,13 @@ class Runner:
         self._on_threads: set[Lease] = set()
 
     def start(self, handler: Handler[Any, Any], lease: Lease) -> None:
+        if self._children.runs(handler):
+            lease.in_child = True
+            on_call = partial(self._calls.put, lease)
+            self._children.start(Work(handler, lease, on_call, lambda outcome: self._returns.put((lease, outcome))))
+            return
         execution = self._executions[lease] = Execution(handler, lease.job, self._handler_loop, handler._hooks.scopes)
-        # Like any task, an async handler inherits the context of the code that started it, which is the worker's.
-        context = self._context.copy() if handler._is_async else contextvars.Context()
+        context = execution.context(self._context)
         observed = bool(handler._hooks.listeners)
         if execution.needs_thread:
             self._on_threads.add(lease)
@@ -79,16 +86,19 @@ class Runner:
     def interrupt(self, lease: Lease) -> None:
         if execution := self._executions.get(lease):
             execution.interrupt()
+        elif not lease.job.cancelled:
+            lease.job._cancelled.set()
+            self._children.interrupt(lease)
 
-    def trace(self, lease: Lease) -> list[str]:
-        return execution.trace() if (execution := self._executions.get(lease)) else []
+    def trace(self, lease: Lease) -> Sequence[str]:
+        return execution.trace() if (execution := self._executions.get(lease)) else lease.trace
 
     def close(self) -> None:
         self._pool.close()
 
     def _returned(self, returned: tuple[Lease, Outcome]) -> None:
         self._on_threads.discard(returned[0])
-        del self._executions[returned[0]]
+        self._executions.pop(returned[0], None)
         self._on_return(*returned)
 
     def _call(self, lease: Lease, execution: Execution, observed: bool) -> None:

@@ -1,4 +1,4 @@
-"""One run of a worker, from its first lease request until it has drained."""
+"""A worker's run on one queue, from its first lease request until it has drained."""
 
 from __future__ import annotations
 
@@ -34,15 +34,20 @@ class Session:
         self._connected_once = False
         self._drain_deadline: float | None = None
 
+    @property
+    def has_interrupted(self) -> bool:
+        return self._dispatcher.has_interrupted
+
     def stop(self, drain_timeout: float) -> None:
         deadline = self._loop.time() + drain_timeout
         if self._drain_deadline is None:
-            LOG.info("stopping running=%d drain_timeout=%gs", len(self._dispatcher.running), drain_timeout)
+            running = len(self._dispatcher.running)
+            LOG.info("stopping queue=%s running=%d drain_timeout=%gs", self._queue.name, running, drain_timeout)
         self._drain_deadline = min(deadline, self._drain_deadline or deadline)
         self._dispatcher.stop_accepting()
         self._dispatcher.changed.set()
 
-    async def run(self, drain_timeout: float) -> None:
+    async def run(self, stop_worker: Callable[[], None]) -> None:
         """Returns after stop() and the drain. After an error that no retry can fix, it drains and raises the error."""
         dispatcher = self._dispatcher
         leasing = asyncio.create_task(self._lease_jobs())
@@ -50,7 +55,7 @@ class Session:
         tasks = [leasing, sending, asyncio.create_task(self._tick())]
         try:
             await self._until(lambda: self._drain_deadline is not None or any(task.done() for task in tasks))
-            self.stop(drain_timeout)
+            stop_worker()
             poll_deadline = self._loop.time() + _POLL + 1
             await self._until(lambda: not dispatcher.running or sending.done() or self._passed(self._drain_deadline))
             dispatcher.abort()
@@ -72,7 +77,7 @@ class Session:
         for error in ended:
             if isinstance(error, Exception):
                 raise error
-        LOG.info("stopped")
+        LOG.info("stopped queue=%s", self._queue.name)
 
     def _passed(self, deadline: float | None) -> bool:
         return deadline is not None and self._loop.time() >= deadline

@@ -86,6 +86,26 @@ class Loop(asyncio.SelectorEventLoop):
         return await call_on_daemon("gq-resolver", lambda: socket.getnameinfo(sockaddr, flags))
 
 
+def new_handler_loop() -> asyncio.AbstractEventLoop:
+    return Loop() if threads_are_greenlets() else asyncio.new_event_loop()
+
+
+@contextlib.contextmanager
+def loop_on_daemon() -> Iterator[asyncio.AbstractEventLoop]:
+    """Provides an event loop for async handlers to a thread that runs blocking ones."""
+    loop = new_handler_loop()
+
+    def run() -> None:
+        with contextlib.closing(loop):
+            loop.run_forever()
+
+    start_daemon("gq-loop", run)
+    try:
+        yield loop
+    finally:
+        loop.call_soon_threadsafe(loop.stop)
+
+
 async def call_on_daemon(name: str, function: Callable[[], T]) -> T:
     """A function that hangs delays neither the running event loop nor the exit, unless no thread is available."""
     loop = asyncio.get_running_loop()

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import contextlib
+import os
 from collections.abc import AsyncIterator, Iterator
 from typing import Any
 
+import django  # type: ignore[import-untyped]
 from asgiref.sync import ThreadSensitiveContext, sync_to_async
-from django import db  # type: ignore[import-untyped]
+from django import db
+from django.apps import apps  # type: ignore[import-untyped]
 from django.db import transaction  # type: ignore[import-untyped]
 
 from ._app import App
@@ -24,6 +27,7 @@ def install(app: App) -> None:
     if _thread_scope not in scopes.of_threads:
         scopes.of_threads.append(_thread_scope)
         scopes.of_tasks.append(_task_scope)
+        app._hooks.child_setup.append(_set_up)
 
 
 def enqueue_on_commit(client: Client, job: NewJob, *, using: str | None = None) -> JobHandle[Any]:
@@ -35,6 +39,12 @@ def enqueue_on_commit(client: Client, job: NewJob, *, using: str | None = None) 
     fields = client.aio._identified(job)
     transaction.on_commit(lambda: run_to_end(client._delegate._enqueue(fields)), using=using)
     return client.job(fields["id"], key=fields.get("key"))
+
+
+def _set_up() -> None:
+    """The child of a worker that a management command runs starts without Django. Its settings may be set later."""
+    if not apps.ready and os.environ.get("DJANGO_SETTINGS_MODULE"):
+        django.setup()
 
 
 @contextlib.contextmanager
