@@ -88,7 +88,7 @@ def test_acknowledged_jobs_survive_a_paused_broker_a_killed_leader_and_a_killed_
     assert f"-{survivor.process.pid}-" in held.status().history[-1].worker
     assert {job.id for job in client.list_jobs(type="square")} == set(acknowledged)
     with ThreadPoolExecutor(8) as pool:
-        assert list(pool.map(lambda id: client.job(id).result(0), acknowledged)) == [
+        assert list(pool.map(lambda id: client.job(id).result(PATIENCE), acknowledged)) == [
             n * n for n in acknowledged.values()
         ]
     assert sorted(job.id for job in client.list_jobs(type="summary")) == ["all@completion", "early@completion"]

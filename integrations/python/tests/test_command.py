@@ -21,7 +21,7 @@ def test_sigterm_finishes_running_jobs_and_starts_no_others(app: gq.App, broker:
         (tmp_path / "go").touch()
         assert worker.exit_code() == 0
 
-    assert running.result(0) == 1
+    assert running.result(PATIENCE) == 1
     assert (late.status().state, late.status().attempts) == ("pending", 0)
 
 
@@ -61,7 +61,7 @@ def test_job_that_kills_its_workers_dies_alone(broker: Broker, queue: str, tmp_p
             break
 
     assert poison.status().state == "dead"
-    assert [job.result(0) for job in others] == [n * n for n in range(12)]
+    assert [job.result(PATIENCE) for job in others] == [n * n for n in range(12)]
 
 
 def test_console_script_has_help_and_version() -> None:

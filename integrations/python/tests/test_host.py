@@ -150,6 +150,29 @@ def test_command_logs_despite_a_configuration_that_disables_existing_loggers(
         worker.await_log("ready")
 
 
+def test_signal_handler_of_the_host_is_called_and_exits_after_the_drain(app: gq.App, broker: Broker) -> None:
+    program = """
+        import asyncio, os, signal, sys, gq
+        def on_term(number, frame):
+            print("host")
+            sys.exit()
+        signal.signal(signal.SIGTERM, on_term)
+        app = gq.App(os.environ["SAMPLE_QUEUE"])
+        @app.handler("t")
+        async def terminate():
+            signal.raise_signal(signal.SIGTERM)
+            await asyncio.sleep(0.1)
+            print("finished")
+        try:
+            gq.Worker(app).run()
+        except SystemExit:
+            print("exit", signal.getsignal(signal.SIGTERM) is on_term)
+    """
+    job = app.enqueue("t")
+    assert run_program(program, broker, app.queue) == ["host", "finished", "exit", "True"]
+    assert job.status().state == "completed"
+
+
 def test_signal_that_a_wrapper_forwards_counts_once(app: gq.App, broker: Broker, tmp_path: Path) -> None:
     running = app.enqueue("interrupt-twice")
     with WorkerProcess(broker.url, app.queue, tmp_path / "log") as worker:

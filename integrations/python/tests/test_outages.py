@@ -96,9 +96,39 @@ def test_timeouts_are_deadlines_against_unresponsive_brokers() -> None:
     with dead_broker(hangs=True) as hanging:
         with pytest.raises(gq.UnavailableError, match="no response"):
             gq.Client(url=[hanging] * 3, request_timeout=3600, retry_timeout=0.2).enqueue("t")
-        with pytest.raises(gq.ResultTimeoutError, match="no response") as raised:
-            gq.Client(url=[hanging] * 3, request_timeout=3600, retry_timeout=3600).job("a").result(0.2)
-    assert isinstance(raised.value, gq.UnavailableError)
+        for timeout in (0, 0.2):
+            with pytest.raises(gq.ResultTimeoutError, match="no response") as raised:
+                gq.Client(url=[hanging] * 3, request_timeout=3600, retry_timeout=3600).job("a").result(timeout)
+            assert isinstance(raised.value, gq.UnavailableError)
+
+
+def test_timeouts_are_deadlines_against_a_token_source_that_hangs(broker: Broker) -> None:
+    unblock = threading.Event()
+    client = gq.Client(url=broker.url, token=lambda: str(unblock.wait()), request_timeout=3600, retry_timeout=0.1)
+    with pytest.raises(gq.UnavailableError, match=r"has not returned one within [01]\b"):
+        client.enqueue("t")
+    unblock.set()
+
+
+@pytest.mark.slow
+def test_drain_ends_although_the_broker_has_become_unresponsive(app: gq.App, broker: Broker) -> None:
+    started, over = threading.Event(), threading.Event()
+
+    def hang(*_: object) -> str | None:
+        return "reject" if started.is_set() and over.wait() else None
+
+    with proxy(broker, hang) as url:
+        proxied = gq.App(app.queue, url=url, request_timeout=3600, retry_timeout=3600)
+
+        @proxied.handler("t")
+        def block() -> None:
+            started.set()
+            over.wait()
+
+        app.enqueue("t")
+        with working(proxied, drain_timeout=0):
+            assert started.wait(PATIENCE)
+        over.set()
 
 
 def test_final_status_of_a_proxy_is_not_retried(app: gq.App, broker: Broker) -> None:

@@ -73,6 +73,9 @@ def main(arguments: Sequence[str] | None = None, prog: str = "gq-py") -> int:
         code = 0
     except GqError as error:
         print(f"{command.prog}: error: {error}", file=sys.stderr)
+    except SystemExit as exit:  # from a signal handler of the application
+        code = exit.code if isinstance(exit.code, int) else int(exit.code is not None)
+        raise
     finally:
         limit_exit(code, hurry=worker._has_interrupted)
     return code

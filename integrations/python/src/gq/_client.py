@@ -250,11 +250,11 @@ class AsyncJobHandle(Generic[R]):
         status = None
         while True:
             try:
-                status = await self._poll(deadline, first=status is None) if limit else await self.status()
+                status = await self._poll(deadline, first=status is None)
             except ProxyError:
                 raise
             except UnavailableError as error:
-                if time.monotonic() < deadline or not limit:
+                if time.monotonic() < deadline:
                     raise
                 message = f"Job {self.id!r} was not seen to end within {limit:g} s. {error}"
                 raise UnavailableUntilTimeoutError(message) from None

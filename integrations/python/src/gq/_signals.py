@@ -10,6 +10,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
+from types import FrameType
 
 from ._log import LOG
 from ._threads import start_daemon
@@ -24,14 +25,16 @@ _CLEANUP = 5.0
 
 @contextlib.contextmanager
 def stopping_on_signals(stop: Callable[[], None]) -> Iterator[None]:
-    """Has no effect outside the main thread."""
+    """Also calls the handlers that it replaces, and raises their errors at the end. Works only on the main thread."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return
     pid = os.getpid()
     first: float | None = None
+    previous = {number: signal.getsignal(number) for number in SIGNALS}
+    raised: list[BaseException] = []
 
-    def on_signal(number: int, _: object) -> None:
+    def on_signal(number: int, frame: FrameType | None) -> None:
         nonlocal first
         # A child that a handler has forked inherits this function.
         if os.getpid() != pid or (first is not None and time.monotonic() - first >= _COPY):
@@ -39,15 +42,25 @@ def stopping_on_signals(stop: Callable[[], None]) -> Iterator[None]:
         if first is None:
             first = time.monotonic()
             stop()
+            of_host = previous[signal.Signals(number)]
+            if callable(of_host) and of_host is not signal.default_int_handler:
+                try:
+                    of_host(number, frame)
+                except BaseException as error:  # A call of sys.exit would otherwise end the drain.
+                    raised.append(error)
 
-    previous = {number: signal.signal(number, on_signal) for number in SIGNALS}
+    for number in SIGNALS:
+        signal.signal(number, on_signal)
     try:
         yield
     finally:
         if first is not None:  # A copy may still arrive.
             time.sleep(max(0, first + _COPY / 2 - time.monotonic()))
         for number, handler in previous.items():
-            signal.signal(number, handler)
+            if signal.getsignal(number) is on_signal:
+                signal.signal(number, signal.SIG_DFL if handler is None else handler)  # None: not set from Python
+    if raised:
+        raise raised[0]
 
 
 def limit_exit(code: int, *, hurry: bool) -> None:
