@@ -49,6 +49,11 @@ def is_gone(pid: int) -> bool:
     return state[:1] in ("", "Z")
 
 
+def keep_connection(client: gq.Client) -> None:
+    """Enqueues until the client has a connection on which it sends from the caller's thread."""
+    eventually(lambda: client.enqueue("warm-up") and client._delegate._shortcut._idle)
+
+
 @dataclass
 class Broker:
     offset: int

@@ -6,19 +6,23 @@ import asyncio
 import contextlib
 import socket
 import threading
+import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor, wait
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from json import dumps, loads
+from unittest import mock
 
 import pytest
 
 import gq
-from harness import PATIENCE, Broker, eventually, working
+from gq._connection import Connection
+from harness import PATIENCE, Broker, eventually, keep_connection, working
 
 
 @contextlib.contextmanager
 def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator[str]:
-    """`fault` selects "lose-response", "throttle", "reject", a status or nothing by a request's path and body."""
+    """`fault` selects a fault's name, a status or nothing by a request's path and body."""
 
     class Forwarder(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
@@ -28,6 +32,13 @@ def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator
                 self.send_response(429 if selected == "throttle" else 502)
                 self.send_header("Retry-After", "3600" if selected == "throttle" else "0")
                 self.end_headers()
+                return
+            if selected == "trickle":
+                self.send_response(200)
+                self.end_headers()
+                with contextlib.suppress(OSError):
+                    while self.wfile.write(b" "):
+                        time.sleep(0.05)
                 return
             if selected and selected.isdecimal():
                 self.send_error(int(selected))
@@ -74,6 +85,73 @@ def test_lost_responses_store_no_second_job(app: gq.App, broker: Broker) -> None
         jobs = [client.enqueue("t"), *client.enqueue_many([gq.NewJob("t")] * 2)]
 
     assert [job.id for job in app.list_jobs()] == [job.id for job in jobs]
+
+
+@pytest.mark.parametrize(
+    ("fault", "error", "requests"),
+    [
+        ("lose-response", None, 2),
+        ("reject", None, 2),
+        ("throttle", "429", 1),
+        ("403", "proxy.*403", 1),
+        ("trickle", "no response", 1),
+    ],
+)
+def test_fault_on_a_kept_connection_is_handled_like_any_other(
+    fault: str, error: str | None, requests: int, app: gq.App, broker: Broker
+) -> None:
+    seen: list[bytes] = []
+
+    def select(_: str, body: bytes) -> str | None:
+        if b"warm-up" in body:
+            return None
+        seen.append(body)
+        return fault if len(seen) == 1 else None
+
+    with proxy(broker, select) as url:
+        client = gq.Client(
+            app.queue, url=url, request_timeout=3600, retry_timeout=1 if fault == "trickle" else PATIENCE
+        )
+        keep_connection(client)
+        with pytest.raises(gq.UnavailableError, match=error) if error else contextlib.nullcontext():
+            client.enqueue("t")
+
+    assert (len(seen), len(list(app.list_jobs(type="t")))) == (requests, 0 if error else 1)
+
+
+@pytest.mark.parametrize(
+    ("parts", "reusable"),
+    [
+        ([b"Content-Length: 2\r\nConnection: keep-alive\r\n\r\n{}"], True),
+        ([b"Content-Length: 2\r\n\r\n{", b"}"], True),
+        ([b"Content-Length: 2\r\nConnection: close\r\n\r\n{}"], False),
+        ([b"Transfer-Encoding: chunked\r\n\r\n1\r\n{\r\n", b"1\r\n}\r\n0\r\n\r\n"], True),
+    ],
+    ids=["whole", "split", "closing", "chunked"],
+)
+def test_kept_connection_reads_the_responses_of_proxies(parts: list[bytes], reusable: bool) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server, ThreadPoolExecutor(1) as pool:
+        connection = Connection(f"http://127.0.0.1:{server.getsockname()[1]}/prefix", None)
+        response = pool.submit(connection.exchange, "POST", "/path", {}, b"", PATIENCE)
+        with server.accept()[0] as peer:
+            assert peer.recv(1_000).startswith(b"POST /prefix/path HTTP/1.1\r\n")
+            peer.sendall(b"HTTP/1.1 201 Created\r\n" + parts[0])
+            for part in parts[1:]:
+                assert not wait([response], 0.1).done
+                peer.sendall(part)
+            assert (response.result().status, response.result().body, connection.reusable) == (201, b"{}", reusable)
+
+
+def test_kept_connection_needs_no_other_thread_and_recreates_its_queue(app: gq.App, broker: Broker) -> None:
+    keep_connection(app)
+    with mock.patch("gq._shortcut.io_thread", side_effect=AssertionError):
+        assert all(app.enqueue("t").created for _ in range(3))
+        with pytest.raises(gq.BrokerError, match="priority"):
+            app.enqueue("t", priority=10)
+
+    keep_connection(app)
+    broker.api("DELETE", f"/queues/{app.queue}")
+    assert app.enqueue("t").status().state == "pending"
 
 
 def test_firing_is_not_repeated_after_a_lost_response(app: gq.App, broker: Broker) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 import gq
-from harness import HOME, PATIENCE, Secured, eventually, run, working
+from harness import HOME, PATIENCE, Secured, eventually, keep_connection, run, working
 
 
 def test_token_and_authority_come_from_the_environment(secured: Secured, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -67,6 +67,17 @@ def test_token_function_is_called_again_after_a_failure_or_a_rejection(secured: 
     assert len(tokens) == 3
 
 
+def test_kept_connection_uses_tls_and_replaces_a_rejected_token(secured: Secured) -> None:
+    first = secured.broker.api("POST", "/tokens", {"owner": "shop"})
+    tokens = [secured.token, first["token"]]
+    app = secured.app(token=tokens.pop)
+    keep_connection(app)
+    assert app.enqueue("t").created and app._delegate._shortcut._idle
+
+    secured.broker.api("DELETE", f"/tokens/{first['id']}")
+    eventually(lambda: app.enqueue("t").created and not tokens)
+
+
 def test_errors_name_what_to_change(secured: Secured) -> None:
     with pytest.raises(gq.TlsError, match="GQ_TLS_CA"):
         secured.app(tls_ca=None).enqueue("t")
@@ -93,7 +104,8 @@ def test_worker_exits_when_its_token_becomes_invalid(secured: Secured) -> None:
 FORKING = """
 import gq, os, sys
 client = gq.Client("shop", retry_timeout=0)
-client.enqueue("t")
+while not client._delegate._shortcut._idle:
+    client.enqueue("t")
 if os.fork() == 0:
     client.enqueue("t")
     sys.exit()

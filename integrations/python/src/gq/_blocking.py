@@ -15,6 +15,8 @@ from ._codec import Duration, Json
 from ._io import io_thread
 from ._models import JobOptions, NewJob
 from ._settings import ClientOptions
+from ._shortcut import Shortcut
+from ._transport import Request
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -28,6 +30,10 @@ class _NeverSuspending(AsyncClient):
         self._queue = client._queue
         self._calls = client._calls
         self._shared = client._shared
+        self._shortcut = Shortcut(self._queue.transport, self._calls)
+
+    async def _send_creating(self, request: Request) -> Json:
+        return self._shortcut.send(request)
 
     async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
         return io_thread().call(exchange)

@@ -31,13 +31,17 @@ class Calls:
         """The wait for a slot counts towards retry_timeout only while the brokers serve no call."""
         called_at = time.monotonic()
         async with self._slots_for(polls=False):
-            deadline = min(request.deadline, max(called_at, self._served_at) + self._patience())
+            deadline = min(request.deadline, max(called_at, self._served_at) + self.patience)
             if time.monotonic() > deadline + LAST_RESPONSE / 2:
                 raise _not_sent()
             send = self._queue.send_creating if creating else self._queue.transport.send
             response = await send(replace(request, deadline=deadline))
             self._served_at = time.monotonic()
             return response
+
+    async def resume(self, request: Request) -> Json:
+        """Continues after an attempt on a connection that is now closed. It takes that one's place, without a slot."""
+        return await self._queue.send_creating(request)
 
     async def poll(self, request: Request, until: float, *, first: bool) -> Json:
         """Lets the broker hold the request for a while, but not beyond the monotonic time `until`.
@@ -54,7 +58,7 @@ class Calls:
         try:
             wait = max(0, min(_CONTENDED_WAIT if slots.locked() else _WAIT, until - time.monotonic()))
             query = {**request.query, "wait_ms": millis("wait", wait)}
-            deadline = min(time.monotonic() + wait + self._patience(), until)
+            deadline = min(time.monotonic() + wait + self.patience, until)
             return await self._queue.transport.send(replace(request, query=query, wait=wait, deadline=deadline))
         finally:
             slots.release()
@@ -65,7 +69,8 @@ class Calls:
         except asyncio.TimeoutError:
             raise _not_sent() from None
 
-    def _patience(self) -> float:
+    @property
+    def patience(self) -> float:
         """A retry_timeout of zero tries each broker once."""
         return self._queue.transport.settings.retry_timeout or math.inf
 

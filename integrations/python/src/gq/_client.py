@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import math
+import os
 import time
-import uuid
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
@@ -198,7 +198,7 @@ class AsyncClient:
         """The id is chosen before the first attempt, so that a retry cannot store a second job."""
         fields = job_fields(job)
         if "id" not in fields:
-            fields["id"] = uuid.uuid4().hex
+            fields["id"] = os.urandom(16).hex()
         return fields
 
     def _sending(self, fields: Json) -> AbstractContextManager[Mapping[str, str]]:

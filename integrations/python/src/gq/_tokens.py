@@ -62,6 +62,10 @@ class TokenRefresher:
             raise NoTokenError(f"the source has not returned one within {timeout:g} s")
         raise type(self._failure)(*self._failure.args)
 
+    def ready(self, loop: asyncio.AbstractEventLoop) -> str | None:
+        """Returns the token if it is usable and that loop refreshes it. It may be called from any thread."""
+        return self._token if self._usable and self._loop is loop else None
+
     def reject(self, token: str) -> None:
         """Requests another token soon, unless this one has already been replaced."""
         if self._usable and token == self._token:

@@ -10,6 +10,7 @@ import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
+from typing import NamedTuple
 from urllib.parse import quote, urlencode
 
 import aiohttp
@@ -22,11 +23,14 @@ from ._log import LOG
 from ._settings import Settings
 from ._tokens import NoTokenError
 
-_CONNECT_TIMEOUT = 3.0
+API = "/api/v1"
+TOKEN_REJECTED = ("LOGIN_EXPIRED", "UNAUTHENTICATED")
+CONNECT_TIMEOUT = 3.0
 LAST_RESPONSE = 1.0
 """How long after a deadline a response may arrive, so that the last attempt does not hide why the others failed."""
 _BACKOFF_FIRST = 0.05
 _BACKOFF_MAX = 2.0
+_HEADERS = {"Content-Type": "application/json"}
 
 
 def path(*segments: str) -> str:
@@ -36,7 +40,7 @@ def path(*segments: str) -> str:
     return "".join("/" + quote(segment, safe="").replace(".", "%2E") for segment in segments)
 
 
-@dataclass(frozen=True)
+@dataclass(slots=True)
 class Request:
     method: str
     path: str
@@ -51,10 +55,19 @@ class Request:
     """The time after which no further round of the brokers starts."""
     deadline: float = math.inf
     """The same as a monotonic time. Shortly after it, the last round is abandoned too."""
+    failed: dict[str, AttemptError] = field(default_factory=dict)
+    """By URL, the failure of a first attempt that was sent on another connection."""
+
+
+class Response(NamedTuple):
+    status: int
+    content_type: str
+    retry_after: str
+    body: bytes
 
 
 @dataclass
-class _AttemptError(Exception):
+class AttemptError(Exception):
     """A failure after which another broker, or a later attempt, may succeed."""
 
     reason: str
@@ -67,11 +80,20 @@ class _AttemptError(Exception):
 
 
 class Transport:
-    """Must be used on the I/O thread."""
+    """Its coroutines must run on the I/O thread."""
 
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self._current = 0
+
+    @property
+    def url(self) -> str:
+        """The broker that the next request tries first."""
+        return self.settings.urls[self._current]
+
+    def ready_token(self) -> str | None:
+        tokens = self.settings.token
+        return tokens if isinstance(tokens, str) else tokens.ready(io_thread().loop)
 
     async def send(self, request: Request) -> Json:
         patience = self.settings.retry_timeout if request.retry_timeout is None else request.retry_timeout
@@ -79,7 +101,7 @@ class Transport:
         backoff = _BACKOFF_FIRST
         warned = False
         while True:
-            failures: dict[str, _AttemptError] = {}
+            failures: dict[str, AttemptError] = {}
             response = await self._try_each_broker(request, failures)
             if response is not None:
                 return response
@@ -103,13 +125,13 @@ class Transport:
             await asyncio.sleep(pause)
             backoff = min(_BACKOFF_MAX, 2 * backoff)
 
-    async def _try_each_broker(self, request: Request, failures: dict[str, _AttemptError]) -> Json | None:
+    async def _try_each_broker(self, request: Request, failures: dict[str, AttemptError]) -> Json | None:
         urls = self.settings.urls
         first = self._current
         for index in [*range(first, len(urls)), *range(first)]:
             try:
                 return await self._attempt(urls[index], request)
-            except _AttemptError as failure:
+            except AttemptError as failure:
                 LOG.debug("request failed url=%s path=%s cause=%s", urls[index], request.path, failure.reason)
                 failures[urls[index]] = failure
                 if failure.throttled or failure.no_token or failure.final_status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
@@ -126,72 +148,79 @@ class Transport:
         return None
 
     async def _attempt(self, url: str, request: Request) -> Json:
+        if failure := request.failed.pop(url, None):
+            raise failure
         tokens = self.settings.token
         if isinstance(tokens, str):
             return await self._exchange(url, request, tokens)
         try:
-            token = await tokens.get(self._timeout(request, 0))
+            token = await tokens.get(self.timeout(request, request.deadline))
             try:
                 return await self._exchange(url, request, token)
             except BrokerError as error:
-                if error.name not in ("LOGIN_EXPIRED", "UNAUTHENTICATED"):
+                if error.name not in TOKEN_REJECTED:
                     raise
                 tokens.reject(token)
-                if (renewed := await tokens.get(self._timeout(request, 0))) == token:
+                if (renewed := await tokens.get(self.timeout(request, request.deadline))) == token:
                     raise
             return await self._exchange(url, request, renewed)
         except NoTokenError as error:
-            raise _AttemptError(f"cannot obtain a token: {error}", no_token=True) from None
+            raise AttemptError(f"cannot obtain a token: {error}", no_token=True) from None
         except BrokerError as error:
             if error.name != "LOGIN_EXPIRED":
                 raise
-            raise _AttemptError("the token has expired, and its source has no valid one yet", no_token=True) from None
+            raise AttemptError("the token has expired, and its source has no valid one yet", no_token=True) from None
 
-    def _timeout(self, request: Request, wait: float) -> float:
+    def timeout(self, request: Request, deadline: float, wait: float = 0) -> float:
         """Is positive, because zero means no limit to aiohttp."""
         timeout = wait + (request.request_timeout or self.settings.request_timeout)
-        return max(0.001, min(timeout, request.deadline + LAST_RESPONSE - time.monotonic()))
+        return max(0.001, min(timeout, deadline + LAST_RESPONSE - time.monotonic()))
 
     async def _exchange(self, url: str, request: Request, token: str) -> Json:
-        headers = {"Content-Type": "application/json"}
-        if token:
-            headers["Authorization"] = f"Bearer {token}"
         query = urlencode(present(request.query), quote_via=quote)
-        timeout = self._timeout(request, request.wait)
+        timeout = self.timeout(request, request.deadline, request.wait)
         try:
             async with io_thread().session.request(
                 request.method,
-                URL(f"{url}/api/v1{request.path}{query and '?'}{query}", encoded=True),
+                URL(f"{url}{API}{request.path}{query and '?'}{query}", encoded=True),
                 data=request.body,
-                headers=headers,
+                headers=headers(token),
                 ssl=self.settings.tls or True,
                 allow_redirects=False,
-                timeout=aiohttp.ClientTimeout(total=timeout, sock_connect=_CONNECT_TIMEOUT, ceil_threshold=math.inf),
+                timeout=aiohttp.ClientTimeout(total=timeout, sock_connect=CONNECT_TIMEOUT, ceil_threshold=math.inf),
             ) as response:
-                return _parse(response, await response.read())
+                retry_after = response.headers.get("Retry-After", "")
+                return parse(Response(response.status, response.content_type, retry_after, await response.read()))
         except aiohttp.ClientSSLError as error:
-            raise _AttemptError(str(error), tls=True) from error
+            raise AttemptError(str(error), tls=True) from error
         except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError) as error:
-            raise _AttemptError("cannot connect" if _is_refusal(error) else str(error)) from error
+            raise AttemptError("cannot connect" if _is_refusal(error) else str(error)) from error
         except asyncio.TimeoutError as error:
-            raise _AttemptError(f"no response within {round(timeout, 2):g} s", outcome_unknown=True) from error
+            raise no_response(timeout) from error
         except (aiohttp.ClientError, OSError) as error:
-            raise _AttemptError(f"{type(error).__name__}: {error}", outcome_unknown=True) from error
+            raise AttemptError(f"{type(error).__name__}: {error}", outcome_unknown=True) from error
+
+
+def headers(token: str) -> Mapping[str, str]:
+    return _HEADERS | {"Authorization": f"Bearer {token}"} if token else _HEADERS
+
+
+def no_response(timeout: float) -> AttemptError:
+    return AttemptError(f"no response within {round(timeout, 2):g} s", outcome_unknown=True)
 
 
 def _is_refusal(error: Exception) -> bool:
     return isinstance(error.__cause__, ConnectionRefusedError)
 
 
-def _parse(response: aiohttp.ClientResponse, body: bytes) -> Json:
+def parse(response: Response) -> Json:
     if response.status == HTTPStatus.NO_CONTENT:
         return {}
     try:
-        document = json.loads(body)
+        document = json.loads(response.body)
     except ValueError:
         document = None
-    header = response.headers.get("Retry-After", "")
-    retry_after = float(header) if header.isdecimal() else 0
+    retry_after = float(response.retry_after) if response.retry_after.isdecimal() else 0
     throttled = response.status == HTTPStatus.TOO_MANY_REQUESTS
     if isinstance(document, dict):
         if response.status < HTTPStatus.MULTIPLE_CHOICES:
@@ -201,11 +230,11 @@ def _parse(response: aiohttp.ClientResponse, body: bytes) -> Json:
             if not is_transient(document) or document["name"] == "LOGIN_EXPIRED":
                 raise _rejection(response.status, document)
             reason = f"{document['name']}: {document['detail']}"
-            raise _AttemptError(reason, document["outcome_unknown"], retry_after, throttled)
+            raise AttemptError(reason, document["outcome_unknown"], retry_after, throttled)
     reason = f"status {response.status} without a gq response"
     if 300 <= response.status < 500 and not throttled and response.status != HTTPStatus.REQUEST_TIMEOUT:
-        raise _AttemptError(reason, final_status=response.status)
-    raise _AttemptError(reason, not throttled, retry_after, throttled)
+        raise AttemptError(reason, final_status=response.status)
+    raise AttemptError(reason, not throttled, retry_after, throttled)
 
 
 def _proxy_error(status: int, reasons: str) -> ProxyError:
