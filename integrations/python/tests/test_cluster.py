@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 import gq
-from harness import HOME, OFFSET, PATIENCE, Broker, WorkerProcess, eventually, run
+from harness import HOME, OFFSET, PATIENCE, Broker, WorkerProcess, django_site, eventually, run
 
 BROKERS = {node: Broker(OFFSET + 10 + node - 1) for node in (1, 2, 3)}
 
@@ -26,6 +26,51 @@ def cluster(tmp_path: Path) -> Iterator[dict[int, int]]:
         yield {node: int((folder / f"run/broker{node}.pid").read_text().split()[0]) for node in BROKERS}
     finally:
         run(HOME / "scripts/stop-cluster.sh", "--dir", folder, "--timeout", "0")
+
+
+def test_django_shop_ships_every_order_although_a_broker_is_killed(
+    cluster: dict[int, int], queue: str, tmp_path: Path
+) -> None:
+    BROKERS[1].create_queue(queue, partitions=3, lease_ms=3_000, max_attempts=50)
+    leader = eventually(lambda: BROKERS[1].api("GET", f"/partitions?topic={queue}")["items"][0].get("leader"))
+    # The site and the workers connect to the broker that is killed.
+    urls = ",".join(BROKERS[node].url for node in sorted(BROKERS, key=lambda node: node != leader))
+    placed: list[str] = []
+    stop = threading.Event()
+
+    def place_orders() -> None:
+        while not stop.wait(0.02):
+            placed.append(site("place")["job"])
+            site("place?declined")
+
+    def await_shipments() -> None:
+        enough = len(placed) + 20
+        eventually(lambda: site("states").get("shipped", 0) > enough or customer.done())
+
+    with contextlib.ExitStack() as stack:
+        site = stack.enter_context(django_site(urls, queue, tmp_path))
+        workers = [
+            stack.enter_context(WorkerProcess(urls, queue, tmp_path / name, *options, module="shop"))
+            for name, options in {"threads": [], "processes": ["--processes", "-c2"]}.items()
+        ]
+        for worker in workers:
+            worker.await_log("ready")
+        customer = stack.enter_context(ThreadPoolExecutor(1)).submit(place_orders)
+        stack.callback(stop.set)
+        await_shipments()
+        os.kill(cluster[leader], signal.SIGKILL)
+        await_shipments()
+        stop.set()
+        customer.result()
+
+        eventually(lambda: site("states") == {"shipped": len(placed)})
+        client = gq.Client(queue, url=urls)
+        eventually(lambda: all(job.state == "completed" for job in client.list_jobs()))
+        for worker in workers:
+            worker.terminate()
+        assert [worker.exit_code() for worker in workers] == [0, 0]
+
+    assert {job.id for job in client.list_jobs(type="charge")} == set(placed)
 
 
 @pytest.mark.slow
