@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from json import dumps, loads
 from unittest import mock
+from urllib.error import HTTPError
 
 import pytest
 
@@ -43,7 +44,16 @@ def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator
             if selected and selected.isdecimal():
                 self.send_error(int(selected))
                 return
-            response = broker.api(self.command, self.path.removeprefix("/api/v1"), loads(body or "null"))
+            if selected == "unknown-field":
+                body = body.replace(b"result_dropped", b"result_unknown")
+            try:
+                response = broker.api(self.command, self.path.removeprefix("/api/v1"), loads(body or "null"))
+            except HTTPError as rejection:
+                self.send_response(rejection.code)
+                self.send_header("Content-Type", rejection.headers["Content-Type"])
+                self.end_headers()
+                self.wfile.write(rejection.read())
+                return
             if selected != "lose-response":
                 self.send_response(200)
                 self.end_headers()
@@ -315,6 +325,26 @@ def test_settlement_is_repeated_until_it_is_confirmed(broker: Broker, queue: str
             assert once.enqueue().wait(PATIENCE).state == "completed"
 
     assert runs == [1] and next(faults, None) is None
+
+
+def test_dropped_results_are_recorded_by_a_broker_that_takes_no_reason(app: gq.App, broker: Broker) -> None:
+    together = threading.Barrier(10)
+    with proxy(broker, lambda *_: "unknown-field") as url:
+        proxied = gq.App(app.queue, url=url)
+
+        @proxied.handler("t")
+        def odd_ones_are_dropped(number: int) -> object:
+            together.wait(PATIENCE)
+            return {number} if number % 2 else number
+
+        jobs = app.enqueue_many(map(odd_ones_are_dropped.new_job, range(10)))
+        with working(proxied, concurrency=10):
+            ended = [job.wait(PATIENCE) for job in jobs]
+
+    assert [(job.result, job.result_dropped) for job in ended] == [
+        (None, True) if n % 2 else (n, False) for n in range(10)
+    ]
+    assert {len(job.history) for job in ended} == {1}
 
 
 def test_job_that_arrives_during_the_last_poll_is_released(broker: Broker, queue: str) -> None:

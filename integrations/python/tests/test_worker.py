@@ -150,8 +150,11 @@ def test_unstorable_result_completes_the_job(app: gq.App, caplog: pytest.LogCapt
 
     with working(app):
         assert len(sized.enqueue(65_536).result(PATIENCE)) == 65_534
-        for job in [sized.enqueue(65_537), sized.enqueue(50 << 20), app.enqueue("object")]:
-            with pytest.raises(gq.ResultDroppedError) as raised:
+        reasons = ["larger than 64 KB", "larger than 64 KB", "type object is not JSON"]
+        for job, reason in zip(
+            [sized.enqueue(65_537), sized.enqueue(50 << 20), app.enqueue("object")], reasons, strict=True
+        ):
+            with pytest.raises(gq.ResultDroppedError, match=reason) as raised:
                 job.result(PATIENCE)
             assert (raised.value.status.state, len(raised.value.status.history)) == ("completed", 1)
 

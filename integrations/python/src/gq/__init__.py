@@ -1,5 +1,7 @@
 """Background jobs on the gq message broker. Start with App."""
 
+__version__ = "0.5.0"
+
 from ._app import App, Handler
 from ._blocking import Client, JobHandle
 from ._client import AsyncClient, AsyncJobHandle
@@ -9,6 +11,7 @@ from ._errors import (
     JobCancelledError,
     JobError,
     JobFailedError,
+    JobTypeConflictError,
     NotFoundError,
     PermanentError,
     ResultDroppedError,
@@ -25,8 +28,6 @@ from ._job import Job
 from ._models import Attempt, BatchResult, BatchStatus, JobOptions, JobState, JobStatus, NewJob, Schedule
 from ._settings import ClientOptions
 from ._worker import Worker
-
-__version__ = "0.5.0"
 
 __all__ = [
     "App",
@@ -50,6 +51,7 @@ __all__ = [
     "JobOptions",
     "JobState",
     "JobStatus",
+    "JobTypeConflictError",
     "Middleware",
     "NewJob",
     "NotFoundError",

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
 from ._blocking import Client, JobHandle
 from ._client import AsyncJobHandle
 from ._codec import seconds
+from ._errors import PermanentError
 from ._hooks import EventName, Hooks, Layer, Middleware, layer, require_parameters
 from ._job import Job
 from ._models import JobOptions, NewJob, job_fields
@@ -68,7 +69,13 @@ class Handler(Generic[P, R]):
         return self._hooks.around_async if self._is_async else self._hooks.around_blocking
 
     def _invoke(self, job: Job) -> Any:
-        return self._function(*(job.payload, job)[: self._arity]) if self._arity else self._function()
+        if not self._arity:
+            return self._function()
+        try:
+            payload = job.payload
+        except ValueError as error:
+            raise PermanentError(str(error)) from None
+        return self._function(payload) if self._arity == 1 else self._function(payload, job)
 
 
 def _arity(type: str, function: Callable[..., Any]) -> int:
@@ -142,7 +149,7 @@ class App(Client):
             raise TypeError('The decorator needs a job type, as in @app.handler("send-mail").')
         if unsupported := [name for name in defaults if name not in _HANDLER_DEFAULTS]:
             raise TypeError(f"handler option: {unsupported[0]} (expected: one of {', '.join(_HANDLER_DEFAULTS)})")
-        job_fields(NewJob(type, **defaults))
+        job_fields(NewJob(type, **defaults), self.aio._values)
 
         def register(function: Callable[..., Any], /) -> Handler[Any, Any]:
             if type in self._handlers:

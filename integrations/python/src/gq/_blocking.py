@@ -9,9 +9,11 @@ import functools
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, cast
+from uuid import UUID
 
 from ._client import AsyncClient, AsyncJobHandle
 from ._codec import Duration, Json
+from ._errors import JobTypeConflictError
 from ._io import io_thread
 from ._models import JobOptions, NewJob
 from ._settings import ClientOptions
@@ -117,18 +119,28 @@ class Client:
         return self.aio.queue
 
     def enqueue(self, type: str, payload: object = None, **options: Unpack[JobOptions]) -> JobHandle[Any]:
-        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id."""
+        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id.
+
+        Raises JobTypeConflictError if that job has another type.
+        """
         return JobHandle(run_to_end(self._delegate.enqueue(type, payload, **options)))
 
     def enqueue_many(self, jobs: Iterable[NewJob]) -> list[JobHandle[Any]]:
-        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored."""
-        return [JobHandle(handle) for handle in run_to_end(self._delegate.enqueue_many(jobs))]
+        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored.
 
-    def job(self, id: str, *, key: str | None = None) -> JobHandle[Any]:
+        JobTypeConflictError is raised only after all other jobs are stored, and has their handles.
+        """
+        try:
+            return [JobHandle(handle) for handle in run_to_end(self._delegate.enqueue_many(jobs))]
+        except JobTypeConflictError as error:
+            error.handles = [JobHandle(each) if isinstance(each, AsyncJobHandle) else each for each in error.handles]
+            raise
+
+    def job(self, id: str | UUID, *, key: str | UUID | None = None) -> JobHandle[Any]:
         """Returns a handle without sending a request. The key is needed only if several jobs have the id."""
         return JobHandle(self._delegate.job(id, key=key))
 
-    def seal_batch(self, name: str, completion: NewJob) -> JobHandle[Any]:
+    def seal_batch(self, name: str | UUID, completion: NewJob) -> JobHandle[Any]:
         """Enqueues the job that runs once all jobs with `batch=name` have ended. Call it after enqueueing them."""
         return JobHandle(run_to_end(self._delegate.seal_batch(name, completion)))
 

@@ -11,6 +11,7 @@ from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+from uuid import UUID
 
 from ._calls import Calls
 from ._codec import BODY_BYTES, ITEMS_MAX, Duration, Json, items_body, millis, present, seconds, to_json
@@ -18,6 +19,7 @@ from ._errors import (
     BrokerError,
     JobCancelledError,
     JobFailedError,
+    JobTypeConflictError,
     NotFoundError,
     ProxyError,
     ResultDroppedError,
@@ -36,11 +38,13 @@ from ._models import (
     batch_status,
     job_fields,
     job_status,
+    name_of,
     schedule,
 )
 from ._queue import Queue
 from ._settings import ClientOptions, resolve
 from ._transport import Request, Transport, path
+from ._values import Values
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -74,8 +78,15 @@ class AsyncClient:
     def queue(self) -> str:
         return self._queue.name
 
+    @property
+    def _values(self) -> Values:
+        return self._queue.transport.settings.values
+
     async def enqueue(self, type: str, payload: object = None, **options: Unpack[JobOptions]) -> AsyncJobHandle[Any]:
-        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id."""
+        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id.
+
+        Raises JobTypeConflictError if that job has another type.
+        """
         return await self._enqueue(self._identified(NewJob(type, payload, **options)))
 
     async def _enqueue(self, fields: Json) -> AsyncJobHandle[Any]:
@@ -84,8 +95,11 @@ class AsyncClient:
             return self._handle(fields, await self._send_creating(request))
 
     async def enqueue_many(self, jobs: Iterable[NewJob]) -> list[AsyncJobHandle[Any]]:
-        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored."""
-        handles: list[AsyncJobHandle[Any]] = []
+        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored.
+
+        JobTypeConflictError is raised only after all other jobs are stored, and has their handles.
+        """
+        handles: list[Any] = []
         try:
             with self._sending({}) as trace:
                 for chunk in _chunks(_traced(self._identified(job), trace) for job in jobs):
@@ -97,9 +111,13 @@ class AsyncClient:
             if isinstance(error, ProxyError):
                 raise ProxyError(f"{stored} {error}") from None
             raise error.__class__(error.code, error.name, f"{stored} {error.detail}") from None
+        if conflict := next((each for each in handles if isinstance(each, JobTypeConflictError)), None):
+            first = JobTypeConflictError(*conflict.args)
+            first.handles = handles
+            raise first
         return handles
 
-    async def _enqueue_chunk(self, chunk: list[tuple[Json, bytes]], handles: list[AsyncJobHandle[Any]]) -> None:
+    async def _enqueue_chunk(self, chunk: list[tuple[Json, bytes]], handles: list[Any]) -> None:
         body = items_body(item for _, item in chunk)
         try:
             response = await self._send_creating(Request("POST", f"{self._queue.path}/enqueue", body))
@@ -109,11 +127,11 @@ class AsyncClient:
             await self._enqueue_chunk(chunk[: len(chunk) // 2], handles)
             await self._enqueue_chunk(chunk[len(chunk) // 2 :], handles)
         else:
-            handles += map(self._handle, (fields for fields, _ in chunk), response["items"])
+            handles += map(self._outcome, (fields for fields, _ in chunk), response["items"])
 
-    def job(self, id: str, *, key: str | None = None) -> AsyncJobHandle[Any]:
+    def job(self, id: str | UUID, *, key: str | UUID | None = None) -> AsyncJobHandle[Any]:
         """Returns a handle without sending a request. The key is needed only if several jobs have the id."""
-        return AsyncJobHandle(self, id, key)
+        return AsyncJobHandle(self, str(id), name_of(key))
 
     async def list_jobs(
         self,
@@ -132,16 +150,18 @@ class AsyncClient:
         async for item in self._items(f"{self._queue.path}/jobs", query):
             yield job_status(item)
 
-    async def seal_batch(self, name: str, completion: NewJob) -> AsyncJobHandle[Any]:
+    async def seal_batch(self, name: str | UUID, completion: NewJob) -> AsyncJobHandle[Any]:
         """Enqueues the job that runs once all jobs with `batch=name` have ended. Call it after enqueueing them."""
-        fields = job_fields(completion)
+        fields = job_fields(completion, self._values)
         with self._sending(fields) as trace:
-            request = Request("POST", self._queue.path + path("batches", name, "seal"), to_json(_traced(fields, trace)))
-            return self._handle({}, await self._send_creating(request))
+            request = Request(
+                "POST", self._queue.path + path("batches", str(name), "seal"), to_json(_traced(fields, trace))
+            )
+            return self._handle({"type": completion.type}, await self._send_creating(request))
 
-    async def get_batch(self, name: str) -> BatchStatus:
+    async def get_batch(self, name: str | UUID) -> BatchStatus:
         """Counts the jobs of a batch."""
-        return batch_status(await self._send(Request("GET", self._queue.path + path("batches", name))))
+        return batch_status(await self._send(Request("GET", self._queue.path + path("batches", str(name)))))
 
     async def put_schedule(
         self,
@@ -160,7 +180,8 @@ class AsyncClient:
         if (cron is None) == (every is None):
             raise ValueError("A schedule needs either cron or every.")
         rule = present({"cron": cron, "zone": zone, "every_ms": millis("every", every), "skip_if_open": skip_if_open})
-        await self._send_creating(Request("PUT", self._schedule_path(name), to_json(rule | {"job": job_fields(job)})))
+        body = to_json(rule | {"job": job_fields(job, self._values)})
+        await self._send_creating(Request("PUT", self._schedule_path(name), body))
 
     async def get_schedule(self, name: str) -> Schedule:
         """Returns a schedule with its next and last firing."""
@@ -196,7 +217,7 @@ class AsyncClient:
 
     def _identified(self, job: NewJob) -> Json:
         """The id is chosen before the first attempt, so that a retry cannot store a second job."""
-        fields = job_fields(job)
+        fields = job_fields(job, self._values)
         if "id" not in fields:
             fields["id"] = os.urandom(16).hex()
         return fields
@@ -205,6 +226,14 @@ class AsyncClient:
         return self._shared.sending(fields) if self._shared.sending else _UNTRACED
 
     def _handle(self, fields: Json, enqueued: Json) -> AsyncJobHandle[Any]:
+        outcome = self._outcome(fields, enqueued)
+        if isinstance(outcome, JobTypeConflictError):
+            raise outcome
+        return outcome
+
+    def _outcome(self, fields: Json, enqueued: Json) -> AsyncJobHandle[Any] | JobTypeConflictError:
+        if "known_type" in enqueued:
+            return JobTypeConflictError(enqueued["id"], fields.get("type", ""), enqueued["known_type"])
         return AsyncJobHandle(self, enqueued["id"], fields.get("key"), enqueued["created"])
 
     async def _items(self, resource: str, query: Mapping[str, object]) -> AsyncIterator[Json]:
@@ -273,10 +302,8 @@ class AsyncJobHandle(Generic[R]):
         if status.state == "cancelled":
             raise JobCancelledError(f"Job {self.id!r} was cancelled.", status)
         if status.result_dropped or status.state == "ended":
-            raise ResultDroppedError(
-                f"Job {self.id!r} has ended, but its result was not stored. A result must be JSON of at most 64 KB.",
-                status,
-            )
+            reason = status.result_dropped_reason or "a result must be JSON of at most 64 KB"
+            raise ResultDroppedError(f"Job {self.id!r} has ended, but its result was not stored: {reason}.", status)
         return cast(R, status.result)
 
     async def cancel(self) -> bool:

@@ -1,4 +1,4 @@
-"""Converts between Python values and the job format that all gq libraries share."""
+"""Converts between Python values and the fields of the REST API."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import json
 import math
 from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta, timezone
-from typing import Any, NoReturn, TypeAlias
+from typing import Any, TypeAlias
 
 Json: TypeAlias = dict[str, Any]
 Duration: TypeAlias = float | timedelta
@@ -16,17 +16,13 @@ ITEMS_MAX = 1_000
 """The most jobs, leases or settlements in one request."""
 BODY_BYTES = 2 << 20
 """The size at which bulk requests are split: half of what every broker accepts."""
+RESULT_BYTES_MAX = 64 << 10
 
 # Brokers mark what waits indefinitely with a time in the year 9999.
 _NEVER_MS = datetime(9999, 1, 1, tzinfo=timezone.utc).timestamp() * 1000
 
 
-def _reject_constant(name: str) -> NoReturn:
-    raise json.JSONDecodeError("Not a JSON value", name, 0)
-
-
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
-_DECODER = json.JSONDecoder(parse_constant=_reject_constant)
 
 
 def to_json(value: object) -> bytes:
@@ -38,33 +34,11 @@ def items_body(items: Iterable[bytes]) -> bytes:
     return b'{"items":[%b]}' % b",".join(items)
 
 
-def payload_fields(payload: object) -> Json:
-    if payload is None:
-        return {}
-    if isinstance(payload, bytes | bytearray | memoryview):
-        return {"payload_base64": base64.b64encode(payload).decode()}
-    return {"payload": to_json(payload).decode()}
-
-
 def stored_bytes(field: Json | None) -> bytes:
     if field is None:
         return b""
     data: str = field["data"]
     return base64.b64decode(data) if field["encoding"] == "base64" else data.encode()
-
-
-def decode(raw: bytes) -> Any:
-    """Returns None if there are no bytes, or else the first of JSON, text and bytes that fits."""
-    if not raw:
-        return None
-    try:
-        text = raw.decode()
-    except UnicodeDecodeError:
-        return raw
-    try:
-        return _DECODER.decode(text)
-    except (ValueError, RecursionError):  # also numbers and nesting beyond the interpreter's limits
-        return text
 
 
 def seconds(name: str, duration: Duration) -> float:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from ._models import JobStatus
@@ -51,6 +51,24 @@ class TlsError(GqError):
 
 class TokenError(GqError):
     """The identity provider rejected the request for a token. Raise it in a token function if no retry can help."""
+
+
+class JobTypeConflictError(GqError):
+    """A job was not enqueued, because the queue knows its key and id as a job of `known_type`."""
+
+    def __init__(self, id: str, type: str, known_type: str) -> None:
+        super().__init__(id, type, known_type)
+        self.id = id
+        self.type = type
+        self.known_type = known_type
+        self.handles: list[Any] = []
+        """After enqueue_many, the handle of each job in order, or its JobTypeConflictError."""
+
+    def __str__(self) -> str:
+        return (
+            f"The job of type {self.type!r} was not enqueued, because its id {self.id!r} belongs to a job of type "
+            f"{self.known_type!r}. Give each type its own ids, such as {f'{self.type}-{self.id}'!r}."
+        )
 
 
 class JobError(GqError):

@@ -35,7 +35,7 @@ class Execution:
     def run(self) -> Outcome:
         """Blocks, so it cannot be called on the event loop."""
         try:
-            outcome: Outcome = self._bridge.run(lambda: _outcomes.completion(self.job, self._call(0)))
+            outcome: Outcome = self._bridge.run(lambda: self._completion(self._call(0)))
         except BaseException as error:
             return self._raised(error)
         return outcome
@@ -46,7 +46,7 @@ class Execution:
             result = await self._bridge.run_async(partial(self._await, 0))
         except BaseException as error:
             return self._raised(error)
-        return _outcomes.completion(self.job, result)
+        return self._completion(result)
 
     def interrupt(self) -> None:
         self.job._cancelled.set()
@@ -75,6 +75,9 @@ class Execution:
         result = await self._step(depth, self._await)
         # Async middleware that returns next() without awaiting it would otherwise complete a job that has not run.
         return await result if depth < len(self._layers) and asyncio.iscoroutine(result) else result
+
+    def _completion(self, result: object) -> Outcome:
+        return _outcomes.completion(self.job, result, self._handler._client.aio._values)
 
     def _raised(self, error: BaseException) -> Outcome:
         if self.job.cancelled and isinstance(error, asyncio.CancelledError | GeneratorExit):

@@ -7,8 +7,9 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
-from ._codec import Duration, Json, decode, seconds, shorten, stored_bytes
+from ._codec import Duration, Json, seconds, shorten, stored_bytes
 from ._models import BatchResult, batch_result
+from ._values import FORMAT_HEADER, decode
 
 _PROGRESS_MAX = 500
 
@@ -41,7 +42,12 @@ class Job:
 
     @property
     def payload(self) -> Any:
-        return decode(self.raw_payload)
+        """Raises ValueError if the payload does not have the format that was recorded for it."""
+        format = None
+        for header in self._record["headers"]:
+            if header["name"] == FORMAT_HEADER:
+                format = header.get("value", {}).get("data")
+        return decode(self.raw_payload, format)
 
     @cached_property
     def headers(self) -> Mapping[str, str]:

@@ -6,8 +6,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime, timedelta
 from typing import Any, Literal, TypeAlias, TypedDict
+from uuid import UUID
 
-from ._codec import Duration, Json, decode, epoch_millis, instant, millis, payload_fields, present, stored_bytes
+from ._codec import Duration, Json, epoch_millis, instant, millis, present, stored_bytes
+from ._values import Values, decode
 
 JobState: TypeAlias = Literal["scheduled", "pending", "in_flight", "completed", "dead", "cancelled", "ended"]
 
@@ -15,8 +17,8 @@ JobState: TypeAlias = Literal["scheduled", "pending", "in_flight", "completed", 
 class JobOptions(TypedDict, total=False):
     """The keyword arguments of NewJob, which every way to enqueue a job accepts."""
 
-    id: str | None
-    key: str | None
+    id: str | UUID | None
+    key: str | UUID | None
     delay: Duration | None
     run_at: datetime | None
     timeout: Duration | None
@@ -24,7 +26,7 @@ class JobOptions(TypedDict, total=False):
     priority: int | None
     tags: Sequence[str] | None
     headers: Mapping[str, str] | None
-    batch: str | None
+    batch: str | UUID | None
     replace: bool | None
 
 
@@ -35,8 +37,8 @@ class NewJob:
     type: str
     payload: object = None
     _: KW_ONLY
-    id: str | None = None
-    key: str | None = None
+    id: str | UUID | None = None
+    key: str | UUID | None = None
     delay: Duration | None = None
     run_at: datetime | None = None
     timeout: Duration | None = None
@@ -44,17 +46,21 @@ class NewJob:
     priority: int | None = None
     tags: Sequence[str] | None = None
     headers: Mapping[str, str] | None = None
-    batch: str | None = None
+    batch: str | UUID | None = None
     replace: bool | None = None
 
 
-def job_fields(job: NewJob) -> Json:
+def name_of(name: str | UUID | None) -> str | None:
+    return str(name) if isinstance(name, UUID) else name
+
+
+def job_fields(job: NewJob, values: Values) -> Json:
     if isinstance(job.tags, str):
         raise TypeError(f"tags: {job.tags!r} (expected: a list of strings)")
     fields = {
         "type": job.type,
-        "id": job.id,
-        "key": job.key,
+        "id": name_of(job.id),
+        "key": name_of(job.key),
         "delay_ms": millis("delay", job.delay),
         "run_at_ms": epoch_millis("run_at", job.run_at),
         "timeout_ms": millis("timeout", job.timeout),
@@ -62,10 +68,10 @@ def job_fields(job: NewJob) -> Json:
         "priority": job.priority,
         "tags": list(job.tags) if job.tags else None,
         "headers": dict(job.headers) if job.headers else None,
-        "batch": job.batch,
+        "batch": name_of(job.batch),
         "replace": job.replace,
     }
-    return present(fields) | payload_fields(job.payload)
+    return present(fields) | values.payload_fields(job.payload)
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +105,10 @@ class JobStatus:
     history: Sequence[Attempt] = field(repr=False)
     raw_payload: bytes = field(repr=False)
     raw_result: bytes = field(repr=False)
+    result_dropped_reason: str | None = None
+    payload_format: str | None = field(default=None, repr=False)
+    """text, json or bytes. None if it was not recorded."""
+    result_format: str | None = field(default=None, repr=False)
 
     @property
     def ended(self) -> bool:
@@ -106,11 +116,11 @@ class JobStatus:
 
     @property
     def payload(self) -> Any:
-        return decode(self.raw_payload)
+        return decode(self.raw_payload, self.payload_format)
 
     @property
     def result(self) -> Any:
-        return decode(self.raw_result)
+        return decode(self.raw_result, self.result_format)
 
 
 def job_status(fields: Json) -> JobStatus:
@@ -132,6 +142,9 @@ def job_status(fields: Json) -> JobStatus:
         history=[Attempt(instant(each["ended_ms"]), each["worker"], each["text"]) for each in fields["history"]],
         raw_payload=stored_bytes(fields.get("payload")),
         raw_result=fields.get("result", "").encode(),
+        result_dropped_reason=fields.get("result_dropped_reason"),
+        payload_format=fields.get("payload_format"),
+        result_format=fields.get("result_format"),
     )
 
 

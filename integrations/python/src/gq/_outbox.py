@@ -8,7 +8,7 @@ from collections.abc import Callable
 from http import HTTPStatus
 from typing import NamedTuple
 
-from ._codec import BODY_BYTES, ITEMS_MAX, Json, items_body, to_json
+from ._codec import BODY_BYTES, ITEMS_MAX, RESULT_BYTES_MAX, Json, items_body, to_json
 from ._errors import BrokerError, ProxyError, TlsError, TokenError, UnavailableError
 from ._lease import Lease
 from ._log import LOG
@@ -23,12 +23,15 @@ _ABOUT_THE_BODY = (HTTPStatus.BAD_REQUEST, HTTPStatus.FORBIDDEN, HTTPStatus.REQU
 """With these, a proxy or firewall may reject one item or their sum. It returns others while its routes change."""
 _BACKLOG_ITEMS = 2 * ITEMS_MAX
 _BACKLOG_BYTES = 16 << 20
+_PADDED: Json = {"complete": {"result": " " * (RESULT_BYTES_MAX + 1)}}
+"""A broker that rejects the field result_dropped records a result as dropped only if it is too large."""
 
 
 class Report(NamedTuple):
     lease: Lease
     renews: bool
     item: bytes
+    drops_result: bool
 
 
 class Outbox:
@@ -50,7 +53,8 @@ class Outbox:
         return self.unconfirmed > _BACKLOG_ITEMS or self._bytes > _BACKLOG_BYTES
 
     def add(self, lease: Lease, settlement: Json) -> None:
-        report = Report(lease, "extend" in settlement, to_json({"lease": lease.id, **settlement}))
+        item = to_json({"lease": lease.id, **settlement})
+        report = Report(lease, "extend" in settlement, item, "result_dropped" in settlement.get("complete", ()))
         self.unconfirmed += 1
         self._bytes += len(report.item)
         self._waiting.append(report)
@@ -87,7 +91,14 @@ class Outbox:
     async def _send(self, batch: list[Report]) -> None:
         requested_at = asyncio.get_running_loop().time()
         again: list[Report] = []
-        for report, problem in zip(batch, await self._exchange(batch), strict=True):
+        try:
+            problems = await self._exchange(batch)
+        except BrokerError as error:
+            if error.name != "INVALID_REQUEST" or not any(report.drops_result for report in batch):
+                raise
+            self._add_again_with_padding(batch)
+            return
+        for report, problem in zip(batch, problems, strict=True):
             if problem is not None and is_transient(problem):
                 again.append(report)
             else:
@@ -97,6 +108,14 @@ class Outbox:
         if again:
             await asyncio.sleep(_RETRY_PAUSE)
             self._waiting.extendleft(reversed(again))
+
+    def _add_again_with_padding(self, batch: list[Report]) -> None:
+        self._waiting.extendleft(report for report in reversed(batch) if not report.drops_result)
+        for report in batch:
+            if report.drops_result:
+                self.unconfirmed -= 1
+                self._bytes -= len(report.item)
+                self.add(report.lease, _PADDED)
 
     async def _exchange(self, batch: list[Report]) -> list[Json | None]:
         transport = self._queue.transport

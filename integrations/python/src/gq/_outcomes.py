@@ -12,21 +12,18 @@ from subprocess import CalledProcessError
 from types import FrameType, TracebackType
 from typing import NamedTuple
 
-from ._codec import Json, millis, shorten, to_json
+from ._codec import RESULT_BYTES_MAX, Json, millis, shorten
 from ._errors import PermanentError, RetryError, Snooze
 from ._hooks import EventName
 from ._job import Job
 from ._log import LOG
 from ._signals import SIGNALS
+from ._values import Values
 
-_RESULT_BYTES_MAX = 64 << 10
 _CAUSE_MAX = 4_000
 _SUMMARY_MAX = 500
 _CHAIN_MAX = 8
 _PACKAGE = os.path.dirname(__file__) + os.sep
-
-# The broker records a result as dropped only if it is too large, so this is the shortest that has that effect.
-_DROPPED: Json = {"result": " " * (_RESULT_BYTES_MAX + 1)}
 
 
 class Outcome(NamedTuple):
@@ -38,22 +35,23 @@ class Outcome(NamedTuple):
     """Whether it is a failure that a signal to the worker's process group would cause."""
 
 
-def completion(job: Job, result: object) -> Outcome:
+def completion(job: Job, result: object, values: Values) -> Outcome:
     LOG.debug("job completed type=%r id=%r attempt=%d", job.type, job.id, job.attempt)
-    return Outcome({"complete": _result_fields(job, result)}, "completed", (result,))
+    fields = _result_fields(result, values)
+    if reason := fields.get("result_dropped"):
+        LOG.warning("result dropped type=%r id=%r cause=%s", job.type, job.id, reason)
+    return Outcome({"complete": fields}, "completed", (result,))
 
 
-def _result_fields(job: Job, result: object) -> Json:
+def _result_fields(result: object, values: Values) -> Json:
     if result is None:
         return {}
     try:
-        encoded = to_json(result)
+        encoded = values.encode(result)
     except BaseException as error:
-        LOG.warning("result dropped because it is not JSON type=%r id=%r cause=%s", job.type, job.id, error)
-        return _DROPPED
-    if len(encoded) > _RESULT_BYTES_MAX:
-        LOG.warning("result dropped because it exceeds 64 KB type=%r id=%r bytes=%d", job.type, job.id, len(encoded))
-        return _DROPPED
+        return {"result_dropped": f"it cannot be encoded as JSON ({summary(error)})"}
+    if len(encoded) > RESULT_BYTES_MAX:
+        return {"result_dropped": "it is larger than 64 KB"}
     return {"result": encoded.decode()}
 
 

@@ -14,6 +14,7 @@ from yarl import URL
 from ._codec import Duration, seconds
 from ._token_file import READ_INTERVAL, token_file_source
 from ._tokens import TokenFunction, TokenRefresher
+from ._values import Encoder, Values
 
 Path: TypeAlias = str | os.PathLike[str]
 
@@ -32,6 +33,7 @@ class ClientOptions(TypedDict, total=False):
     create_queue: bool
     request_timeout: Duration
     retry_timeout: Duration
+    encoder: Encoder | None
 
 
 @dataclass(frozen=True)
@@ -42,6 +44,7 @@ class Settings:
     create_queue: bool
     request_timeout: float
     retry_timeout: float
+    values: Values
 
 
 def resolve(
@@ -55,6 +58,7 @@ def resolve(
     create_queue: bool = True,
     request_timeout: Duration = 10,
     retry_timeout: Duration = 30,
+    encoder: Encoder | None = None,
 ) -> Settings:
     urls = _parse_urls((os.environ.get("GQ_HTTP_URL") or DEFAULT_URLS) if url is None else url)
     login = _login(token, token_file)
@@ -72,6 +76,7 @@ def resolve(
         create_queue=create_queue,
         request_timeout=seconds("request_timeout", request_timeout),
         retry_timeout=seconds("retry_timeout", retry_timeout),
+        values=Values(encoder),
     )
 
 

@@ -16,6 +16,7 @@ from urllib.parse import quote, urlencode
 import aiohttp
 from yarl import URL
 
+from . import __version__
 from ._codec import Json, present
 from ._errors import BrokerError, NotFoundError, ProxyError, TlsError, UnavailableError
 from ._io import io_thread
@@ -30,7 +31,11 @@ LAST_RESPONSE = 1.0
 """How long after a deadline a response may arrive, so that the last attempt does not hide why the others failed."""
 _BACKOFF_FIRST = 0.05
 _BACKOFF_MAX = 2.0
-_HEADERS = {"Content-Type": "application/json"}
+_HEADERS = {
+    "Content-Type": "application/json",
+    "User-Agent": f"gq-python/{__version__}",
+    "Gq-Job-Format": "json",  # Payloads and results are sent as strings that hold JSON.
+}
 
 
 def path(*segments: str) -> str:
