@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import asyncio
+import dataclasses
 import json
 import logging
 import pickle
@@ -113,6 +114,50 @@ def test_delayed_job_can_be_run_now_cancelled_and_replaced(app: gq.App) -> None:
     assert app.enqueue("t", id="a", replace=True, delay=timedelta(hours=1)).created
     with pytest.raises(gq.NotFoundError):
         app.job("unknown").status()
+
+
+def test_job_has_its_own_backoff_and_expiry(app: gq.App) -> None:
+    failing = app.handler("t", backoff=[0, timedelta(days=2)])(lambda: 1 / 0)
+    expiring = failing.enqueue(ttl=0.05, backoff=3, tags=["nowhere"], headers={"a": "b"}, timeout=4, max_attempts=2)
+
+    with working(app):
+        job = failing.enqueue()
+        due = eventually(lambda: status.due_at if (status := job.status()).attempts == 2 else None)
+        assert due > datetime.now(timezone.utc) + timedelta(days=1)
+        dead = expiring.wait(PATIENCE)
+
+    assert (dead.state, dead.attempts) == ("dead", 0)
+    assert (dead.ttl, dead.backoff, dead.timeout) == (
+        timedelta(seconds=0.05),
+        [timedelta(seconds=3)],
+        timedelta(seconds=4),
+    )
+    assert (dead.tags, dead.headers, dead.max_attempts) == (["nowhere"], {"a": "b"}, 2)
+
+
+def test_queue_is_configured_paused_and_counted(broker: Broker, queue: str) -> None:
+    app = gq.App(queue, url=broker.url)
+    nothing = app.handler("t")(lambda: None)
+
+    first = app.configure(lease=60, max_attempts=2, backoff=[1, 2], rate="100/s", key_running_max=3, hold=timedelta(1))
+    assert (first.lease, first.max_attempts, first.hold) == (timedelta(minutes=1), 2, timedelta(1))
+    assert (first.rate, first.key_running_max, first.running_max, len(first.backoff)) == ("100/s", 3, None, 2)
+    assert broker.api("GET", f"/queues/{queue}")["partitions"] == 6
+    app.configure(rate=None, key_running_max=None, hold=None, backoff=None)
+    assert app.settings() == dataclasses.replace(first, rate=None, key_running_max=None, hold=None, backoff=[])
+    with pytest.raises(TypeError, match="queue setting: retries"):
+        app.configure(retries=3)  # type: ignore[call-arg]
+
+    app.pause()
+    assert app.settings().paused
+    jobs = app.enqueue_many([*[nothing.new_job()] * 4, *[nothing.new_job(delay=3600)] * 2])
+    jobs[0].cancel()
+    eventually(
+        lambda: app.counts() == gq.JobCounts(scheduled=2, pending=3, in_flight=0, completed=0, dead=0, cancelled=1)
+    )
+    app.resume()
+    with working(app):
+        eventually(lambda: app.counts().completed == 3)
 
 
 def test_schedule_life_cycle(app: gq.App) -> None:
@@ -235,5 +280,5 @@ def test_jobs_of_python_run_in_the_cli(app: gq.App, broker: Broker) -> None:
 
     broker.cli("gq", "jobs", "run", "--queue", app.queue, "--max", "3", "--exec", "tr a-z A-Z")
 
-    assert [job.result(PATIENCE) for job in jobs] == [{"TO": "ADA"}, "ADA", "ADA"]
+    assert [job.result(PATIENCE) for job in jobs] == [{"TO": "ADA"}, '"ADA"', "ADA"]
     assert [job.status().raw_payload for job in jobs] == [b'{"to":"ada"}', b'"ada"', b"ada"]

@@ -26,6 +26,7 @@ from ._grant import ClientCredentialsGrant
 from ._hooks import EventName, Middleware
 from ._job import Job
 from ._models import Attempt, BatchResult, BatchStatus, JobOptions, JobState, JobStatus, NewJob, Schedule
+from ._queue_models import JobCounts, QueueOptions, QueueSettings
 from ._settings import ClientOptions
 from ._worker import Worker
 
@@ -45,6 +46,7 @@ __all__ = [
     "Handler",
     "Job",
     "JobCancelledError",
+    "JobCounts",
     "JobError",
     "JobFailedError",
     "JobHandle",
@@ -56,6 +58,8 @@ __all__ = [
     "NewJob",
     "NotFoundError",
     "PermanentError",
+    "QueueOptions",
+    "QueueSettings",
     "ResultDroppedError",
     "ResultTimeoutError",
     "RetryError",

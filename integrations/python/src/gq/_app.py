@@ -24,7 +24,7 @@ P = TypeVar("P")
 R = TypeVar("R")
 M = TypeVar("M", bound=Middleware)
 
-_HANDLER_DEFAULTS = ("timeout", "max_attempts", "priority", "tags")
+_HANDLER_DEFAULTS = ("timeout", "max_attempts", "backoff", "ttl", "priority", "tags")
 _EVENT_DETAILS = {"started": (), "completed": ("result",), "failed": ("error",), "snoozed": ("delay",), "released": ()}
 
 APPS: weakref.WeakSet[App] = weakref.WeakSet()
@@ -141,9 +141,9 @@ class App(Client):
     def handler(self, type: str, *, process: bool | None = None, **defaults: Unpack[JobOptions]) -> _Decorator:
         """Registers a blocking or async function that takes (), (payload) or (payload, job) for a job type.
 
-        `timeout`, `max_attempts`, `priority` and `tags` are defaults for the jobs that are created through the handler.
-        The worker also applies `timeout` to any other job of this type that has none. `process` sets whether it runs
-        the function in a child process, and overrides the worker's `processes`.
+        `timeout`, `max_attempts`, `backoff`, `ttl`, `priority` and `tags` are defaults for the jobs that are created
+        through the handler. The worker also applies `timeout` to any other job of this type that has none. `process`
+        sets whether it runs the function in a child process, and overrides the worker's `processes`.
         """
         if not isinstance(type, str):
             raise TypeError('The decorator needs a job type, as in @app.handler("send-mail").')

@@ -153,3 +153,8 @@ class Client:
     resume_schedule = _blocking(AsyncClient.resume_schedule)
     fire_schedule = _blocking(AsyncClient.fire_schedule)
     delete_schedule = _blocking(AsyncClient.delete_schedule)
+    counts = _blocking(AsyncClient.counts)
+    settings = _blocking(AsyncClient.settings)
+    configure = _blocking(AsyncClient.configure)
+    pause = _blocking(AsyncClient.pause)
+    resume = _blocking(AsyncClient.resume)

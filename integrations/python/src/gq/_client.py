@@ -42,6 +42,7 @@ from ._models import (
     schedule,
 )
 from ._queue import Queue
+from ._queue_models import JobCounts, QueueOptions, QueueSettings, job_counts, queue_settings, settings_fields
 from ._settings import ClientOptions, resolve
 from ._transport import Request, Transport, path
 from ._values import Values
@@ -211,6 +212,33 @@ class AsyncClient:
         except NotFoundError:
             return False
         return True
+
+    async def counts(self) -> JobCounts:
+        """Counts the queue's jobs by state."""
+        queue = await self._send(Request("GET", self._queue.path))
+        if missing := queue["unavailable_partitions"]:
+            raise UnavailableError(f"The counts are incomplete, because the partitions {missing} are unavailable.")
+        return job_counts(queue["depth"])
+
+    async def settings(self) -> QueueSettings:
+        """Returns the queue's settings."""
+        return queue_settings((await self._send(Request("GET", self._queue.path)))["settings"])
+
+    async def configure(self, **changes: Unpack[QueueOptions]) -> QueueSettings:
+        """Changes these settings for all workers and keeps the others. It creates a missing queue."""
+        return await self._alter(settings_fields(changes))
+
+    async def pause(self) -> None:
+        """Suspends delivery. Enqueueing continues, and workers finish the jobs that they hold."""
+        await self._alter({"paused": True})
+
+    async def resume(self) -> None:
+        """Resumes delivery."""
+        await self._alter({"paused": False})
+
+    async def _alter(self, fields: Json) -> QueueSettings:
+        queue = await self._send_creating(Request("PATCH", self._queue.path, to_json(fields)))
+        return queue_settings(queue["settings"])
 
     def _schedule_path(self, name: str) -> str:
         return path("topics", self.queue, "schedules", name)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta, timezone
 from typing import Any, TypeAlias
 
@@ -50,6 +50,18 @@ def seconds(name: str, duration: Duration) -> float:
 
 def millis(name: str, duration: Duration | None) -> int | None:
     return None if duration is None else math.ceil(round(seconds(name, duration) * 1000, 3))
+
+
+def delays_millis(name: str, delays: Duration | Sequence[Duration] | None) -> list[int | None] | None:
+    if isinstance(delays, str):
+        raise TypeError(f"{name}: {delays!r} (expected: a duration or a list of durations)")
+    if delays is None:
+        return None
+    return [millis(name, delay) for delay in (delays if isinstance(delays, Sequence) else [delays])] or None
+
+
+def span(milliseconds: int | None) -> timedelta | None:
+    return None if milliseconds is None else timedelta(milliseconds=milliseconds)
 
 
 def epoch_millis(name: str, time: datetime | None) -> int | None:

@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any, Literal, TypeAlias, TypedDict
 from uuid import UUID
 
-from ._codec import Duration, Json, epoch_millis, instant, millis, present, stored_bytes
+from ._codec import Duration, Json, delays_millis, epoch_millis, instant, millis, present, span, stored_bytes
 from ._values import Values, decode
 
 JobState: TypeAlias = Literal["scheduled", "pending", "in_flight", "completed", "dead", "cancelled", "ended"]
@@ -28,6 +28,8 @@ class JobOptions(TypedDict, total=False):
     headers: Mapping[str, str] | None
     batch: str | UUID | None
     replace: bool | None
+    backoff: Duration | Sequence[Duration] | None
+    ttl: Duration | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +50,8 @@ class NewJob:
     headers: Mapping[str, str] | None = None
     batch: str | UUID | None = None
     replace: bool | None = None
+    backoff: Duration | Sequence[Duration] | None = None
+    ttl: Duration | None = None
 
 
 def name_of(name: str | UUID | None) -> str | None:
@@ -70,6 +74,8 @@ def job_fields(job: NewJob, values: Values) -> Json:
         "headers": dict(job.headers) if job.headers else None,
         "batch": name_of(job.batch),
         "replace": job.replace,
+        "backoff_ms": delays_millis("backoff", job.backoff),
+        "ttl_ms": millis("ttl", job.ttl),
     }
     return present(fields) | values.payload_fields(job.payload)
 
@@ -85,7 +91,7 @@ class Attempt:
 
 @dataclass(frozen=True, slots=True)
 class JobStatus:
-    """What the queue knows about a job. Lists omit the payload."""
+    """What the queue knows about a job. Lists omit the payload, and the options from `tags` on."""
 
     id: str
     key: str
@@ -109,6 +115,12 @@ class JobStatus:
     payload_format: str | None = field(default=None, repr=False)
     """text, json or bytes. None if it was not recorded."""
     result_format: str | None = field(default=None, repr=False)
+    tags: Sequence[str] = field(default=(), repr=False)
+    headers: Mapping[str, str] = field(default_factory=dict, repr=False)
+    timeout: timedelta | None = field(default=None, repr=False)
+    max_attempts: int | None = field(default=None, repr=False)
+    backoff: Sequence[timedelta] = field(default=(), repr=False)
+    ttl: timedelta | None = field(default=None, repr=False)
 
     @property
     def ended(self) -> bool:
@@ -145,6 +157,12 @@ def job_status(fields: Json) -> JobStatus:
         result_dropped_reason=fields.get("result_dropped_reason"),
         payload_format=fields.get("payload_format"),
         result_format=fields.get("result_format"),
+        tags=fields.get("tags", []),
+        headers=fields.get("headers", {}),
+        timeout=span(fields.get("timeout_ms")),
+        max_attempts=fields.get("max_attempts"),
+        backoff=[timedelta(milliseconds=each) for each in fields.get("backoff_ms", ())],
+        ttl=span(fields.get("ttl_ms")),
     )
 
 
@@ -204,7 +222,7 @@ def schedule(fields: Json) -> Schedule:
         type=fields.get("job_type", ""),
         cron=fields.get("cron"),
         zone=fields.get("zone"),
-        every=timedelta(milliseconds=fields["every_ms"]) if "every_ms" in fields else None,
+        every=span(fields.get("every_ms")),
         paused=fields.get("paused", False),
         skip_if_open=fields.get("skip_if_open", False),
         next_at=instant(fields["due_ms"]),
