@@ -64,9 +64,9 @@ class Broker:
     def url(self) -> str:
         return f"{'https' if self.tls else 'http'}://127.0.0.1:{8081 + self.offset}"
 
-    def api(self, method: str, path: str, body: object = None) -> Any:
+    def api(self, method: str, path: str, body: object = None, headers: Mapping[str, str] | None = None) -> Any:
         data = None if body is None else json.dumps(body).encode()
-        headers = {"Content-Type": "application/json"}
+        headers = {"Content-Type": "application/json", **(headers or {})}
         request = urllib.request.Request(f"{self.url}/api/v1{path}", data, headers, method=method)
         opener = urllib.request.build_opener(
             urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=self.tls)

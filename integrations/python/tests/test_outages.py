@@ -46,8 +46,9 @@ def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator
                 return
             if selected == "unknown-field":
                 body = body.replace(b"result_dropped", b"result_unknown")
+            format = {"Gq-Job-Format": self.headers["Gq-Job-Format"]}
             try:
-                response = broker.api(self.command, self.path.removeprefix("/api/v1"), loads(body or "null"))
+                response = broker.api(self.command, self.path.removeprefix("/api/v1"), loads(body or "null"), format)
             except HTTPError as rejection:
                 self.send_response(rejection.code)
                 self.send_header("Content-Type", rejection.headers["Content-Type"])

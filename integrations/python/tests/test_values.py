@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 import pickle
-import urllib.request
 from datetime import date, datetime, time, timezone
 from decimal import Decimal
 from typing import Any
@@ -40,11 +38,9 @@ def test_result_that_was_sent_as_text_is_a_string(app: gq.App, broker: Broker) -
 
 def test_unmarked_payloads_are_guessed_and_invalid_json_is_dead(app: gq.App, broker: Broker) -> None:
     def enqueue(payload: str, headers: dict[str, str]) -> gq.JobHandle[Any]:
-        body = json.dumps({"type": "t", "payload": payload}).encode()
-        url = f"{broker.url}/api/v1/queues/{app.queue}/jobs"
-        request = urllib.request.Request(url, body, {"Content-Type": "application/json", **headers})
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as response:
-            return app.job(json.load(response)["id"])
+        return app.job(
+            broker.api("POST", f"/queues/{app.queue}/jobs", {"type": "t", "payload": payload}, headers)["id"]
+        )
 
     app.handler("t")(lambda payload: [payload])
     released = {"User-Agent": "Python/3.12 aiohttp/3.10.0"}

@@ -34,8 +34,11 @@ class _NeverSuspending(AsyncClient):
         self._shared = client._shared
         self._shortcut = Shortcut(self._queue.transport, self._calls)
 
-    async def _send_creating(self, request: Request) -> Json:
+    async def _send_to_broker(self, request: Request) -> Json:
         return self._shortcut.send(request)
+
+    async def _run_handlers(self, function: Callable[[None], None]) -> None:
+        function(None)
 
     async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
         return io_thread().call(exchange)

@@ -9,6 +9,7 @@ import time
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
+from functools import partial
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 from uuid import UUID
@@ -50,10 +51,15 @@ from ._values import Values
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
+    from .testing import InMemoryQueue
+
 R = TypeVar("R")
 
 _PAGE = 500
 _UNTRACED: AbstractContextManager[Mapping[str, str]] = nullcontext({})
+
+SUBSTITUTES: list[InMemoryQueue] = []
+"""The last one replaces the brokers."""
 
 
 @dataclass
@@ -276,13 +282,22 @@ class AsyncClient:
                 return
 
     async def _send(self, request: Request) -> Json:
+        if SUBSTITUTES:
+            return SUBSTITUTES[-1]._respond(self.queue, request)
         return await self._on_io_thread(self._calls.send(request))
 
     async def _send_creating(self, request: Request) -> Json:
+        return await (self._send(request) if SUBSTITUTES else self._send_to_broker(request))
+
+    async def _send_to_broker(self, request: Request) -> Json:
         return await self._on_io_thread(self._calls.send(request, creating=True))
 
+    async def _run_handlers(self, function: Callable[[asyncio.AbstractEventLoop | None], None]) -> None:
+        """Calls a blocking function with the event loop for async handlers."""
+        await asyncio.to_thread(function, asyncio.get_running_loop())
+
     async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
-        """The only place where the client suspends, which lets the blocking client replace it."""
+        """The blocking client replaces this and _run_handlers, which are the only places that suspend."""
         return await asyncio.wrap_future(io_thread().submit(exchange))
 
 
@@ -359,6 +374,11 @@ class AsyncJobHandle(Generic[R]):
         return Request("GET", self._path(), query={"key": self.key or None})
 
     async def _poll(self, until: float, *, first: bool) -> JobStatus:
+        if SUBSTITUTES:
+            await self._client._run_handlers(
+                partial(SUBSTITUTES[-1]._finish, self._client.queue, self.id, self.key, until)
+            )
+            return await self.status()
         poll = self._client._calls.poll(self._status_request(), until, first=first)
         return job_status(await self._client._on_io_thread(poll))
 
