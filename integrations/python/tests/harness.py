@@ -44,6 +44,16 @@ def run(*command: str | Path, stdin: str = "", env: Mapping[str, str] | None = N
     return done.stdout
 
 
+def is_gone(pid: int) -> bool:
+    state = subprocess.run(["ps", "-o", "stat=", "-p", str(pid)], capture_output=True, text=True).stdout
+    return state[:1] in ("", "Z")
+
+
+def keep_connection(client: gq.Client) -> None:
+    """Enqueues until the client has a connection on which it sends from the caller's thread."""
+    eventually(lambda: client.enqueue("warm-up") and client._delegate._shortcut._idle)
+
+
 @dataclass
 class Broker:
     offset: int
@@ -54,9 +64,9 @@ class Broker:
     def url(self) -> str:
         return f"{'https' if self.tls else 'http'}://127.0.0.1:{8081 + self.offset}"
 
-    def api(self, method: str, path: str, body: object = None) -> Any:
+    def api(self, method: str, path: str, body: object = None, headers: Mapping[str, str] | None = None) -> Any:
         data = None if body is None else json.dumps(body).encode()
-        headers = {"Content-Type": "application/json"}
+        headers = {"Content-Type": "application/json", **(headers or {})}
         request = urllib.request.Request(f"{self.url}/api/v1{path}", data, headers, method=method)
         opener = urllib.request.build_opener(
             urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=self.tls)
@@ -127,14 +137,30 @@ def working(app: gq.App, **options: Any) -> Iterator[Future[None]]:
     running.result()
 
 
-class WorkerProcess(contextlib.AbstractContextManager["WorkerProcess"]):
-    """Runs the worker command on sample_app."""
+@contextlib.contextmanager
+def django_site(url: str, queue: str, folder: Path) -> Iterator[Callable[[str], Any]]:
+    """Serves the module shop, and yields a function that requests a path. New workers share its database."""
+    command = [sys.executable, str(Path(__file__).with_name("shop.py"))]
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    with mock.patch.dict(os.environ, SHOP_DATABASE=str(folder / "shop.db")), (folder / "site.log").open("w") as log:
+        env = {**os.environ, "GQ_HTTP_URL": url, "SAMPLE_QUEUE": queue}
+        with subprocess.Popen(command, env=env, stdout=subprocess.PIPE, stderr=log, text=True) as server:
+            try:
+                port = server.stdout and server.stdout.readline().strip()
+                assert port, Path(log.name).read_text()
+                yield lambda path: json.load(opener.open(f"http://127.0.0.1:{port}/{path}", timeout=2 * PATIENCE))
+            finally:
+                server.kill()
 
-    def __init__(self, url: str, queue: str, log: Path, *options: str) -> None:
+
+class WorkerProcess(contextlib.AbstractContextManager["WorkerProcess"]):
+    """Runs the worker command."""
+
+    def __init__(self, url: str, queue: str, log: Path, *options: str, module: str = "sample_app") -> None:
         self._log = log
         with log.open("w") as output:
             self.process = subprocess.Popen(
-                [sys.executable, "-m", "gq", "worker", "sample_app", *options],
+                [sys.executable, "-m", "gq", "worker", module, *options],
                 cwd=Path(__file__).parent,
                 env={**os.environ, "GQ_HTTP_URL": url, "SAMPLE_QUEUE": queue},
                 stdout=output,

@@ -6,19 +6,24 @@ import asyncio
 import contextlib
 import socket
 import threading
+import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor, wait
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from json import dumps, loads
+from unittest import mock
+from urllib.error import HTTPError
 
 import pytest
 
 import gq
-from harness import PATIENCE, Broker, eventually, working
+from gq._connection import Connection
+from harness import PATIENCE, Broker, eventually, keep_connection, working
 
 
 @contextlib.contextmanager
 def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator[str]:
-    """`fault` selects "lose-response", "throttle", "reject", a status or nothing by a request's path and body."""
+    """`fault` selects a fault's name, a status or nothing by a request's path and body."""
 
     class Forwarder(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
@@ -29,10 +34,27 @@ def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator
                 self.send_header("Retry-After", "3600" if selected == "throttle" else "0")
                 self.end_headers()
                 return
+            if selected == "trickle":
+                self.send_response(200)
+                self.end_headers()
+                with contextlib.suppress(OSError):
+                    while self.wfile.write(b" "):
+                        time.sleep(0.05)
+                return
             if selected and selected.isdecimal():
                 self.send_error(int(selected))
                 return
-            response = broker.api(self.command, self.path.removeprefix("/api/v1"), loads(body or "null"))
+            if selected == "unknown-field":
+                body = body.replace(b"result_dropped", b"result_unknown")
+            format = {"Gq-Job-Format": self.headers["Gq-Job-Format"]}
+            try:
+                response = broker.api(self.command, self.path.removeprefix("/api/v1"), loads(body or "null"), format)
+            except HTTPError as rejection:
+                self.send_response(rejection.code)
+                self.send_header("Content-Type", rejection.headers["Content-Type"])
+                self.end_headers()
+                self.wfile.write(rejection.read())
+                return
             if selected != "lose-response":
                 self.send_response(200)
                 self.end_headers()
@@ -76,6 +98,73 @@ def test_lost_responses_store_no_second_job(app: gq.App, broker: Broker) -> None
     assert [job.id for job in app.list_jobs()] == [job.id for job in jobs]
 
 
+@pytest.mark.parametrize(
+    ("fault", "error", "requests"),
+    [
+        ("lose-response", None, 2),
+        ("reject", None, 2),
+        ("throttle", "429", 1),
+        ("403", "proxy.*403", 1),
+        ("trickle", "no response", 1),
+    ],
+)
+def test_fault_on_a_kept_connection_is_handled_like_any_other(
+    fault: str, error: str | None, requests: int, app: gq.App, broker: Broker
+) -> None:
+    seen: list[bytes] = []
+
+    def select(_: str, body: bytes) -> str | None:
+        if b"warm-up" in body:
+            return None
+        seen.append(body)
+        return fault if len(seen) == 1 else None
+
+    with proxy(broker, select) as url:
+        client = gq.Client(
+            app.queue, url=url, request_timeout=3600, retry_timeout=1 if fault == "trickle" else PATIENCE
+        )
+        keep_connection(client)
+        with pytest.raises(gq.UnavailableError, match=error) if error else contextlib.nullcontext():
+            client.enqueue("t")
+
+    assert (len(seen), len(list(app.list_jobs(type="t")))) == (requests, 0 if error else 1)
+
+
+@pytest.mark.parametrize(
+    ("parts", "reusable"),
+    [
+        ([b"Content-Length: 2\r\nConnection: keep-alive\r\n\r\n{}"], True),
+        ([b"Content-Length: 2\r\n\r\n{", b"}"], True),
+        ([b"Content-Length: 2\r\nConnection: close\r\n\r\n{}"], False),
+        ([b"Transfer-Encoding: chunked\r\n\r\n1\r\n{\r\n", b"1\r\n}\r\n0\r\n\r\n"], True),
+    ],
+    ids=["whole", "split", "closing", "chunked"],
+)
+def test_kept_connection_reads_the_responses_of_proxies(parts: list[bytes], reusable: bool) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server, ThreadPoolExecutor(1) as pool:
+        connection = Connection(f"http://127.0.0.1:{server.getsockname()[1]}/prefix", None)
+        response = pool.submit(connection.exchange, "POST", "/path", {}, b"", PATIENCE)
+        with server.accept()[0] as peer:
+            assert peer.recv(1_000).startswith(b"POST /prefix/path HTTP/1.1\r\n")
+            peer.sendall(b"HTTP/1.1 201 Created\r\n" + parts[0])
+            for part in parts[1:]:
+                assert not wait([response], 0.1).done
+                peer.sendall(part)
+            assert (response.result().status, response.result().body, connection.reusable) == (201, b"{}", reusable)
+
+
+def test_kept_connection_needs_no_other_thread_and_recreates_its_queue(app: gq.App, broker: Broker) -> None:
+    keep_connection(app)
+    with mock.patch("gq._shortcut.io_thread", side_effect=AssertionError):
+        assert all(app.enqueue("t").created for _ in range(3))
+        with pytest.raises(gq.BrokerError, match="priority"):
+            app.enqueue("t", priority=10)
+
+    keep_connection(app)
+    broker.api("DELETE", f"/queues/{app.queue}")
+    assert app.enqueue("t").status().state == "pending"
+
+
 def test_firing_is_not_repeated_after_a_lost_response(app: gq.App, broker: Broker) -> None:
     app.put_schedule("s", gq.NewJob("t"), cron="@yearly")
     with proxy(broker, lambda *_: "lose-response") as url, pytest.raises(gq.UnavailableError, match="may have taken"):
@@ -96,9 +185,39 @@ def test_timeouts_are_deadlines_against_unresponsive_brokers() -> None:
     with dead_broker(hangs=True) as hanging:
         with pytest.raises(gq.UnavailableError, match="no response"):
             gq.Client(url=[hanging] * 3, request_timeout=3600, retry_timeout=0.2).enqueue("t")
-        with pytest.raises(gq.ResultTimeoutError, match="no response") as raised:
-            gq.Client(url=[hanging] * 3, request_timeout=3600, retry_timeout=3600).job("a").result(0.2)
-    assert isinstance(raised.value, gq.UnavailableError)
+        for timeout in (0, 0.2):
+            with pytest.raises(gq.ResultTimeoutError, match="no response") as raised:
+                gq.Client(url=[hanging] * 3, request_timeout=3600, retry_timeout=3600).job("a").result(timeout)
+            assert isinstance(raised.value, gq.UnavailableError)
+
+
+def test_timeouts_are_deadlines_against_a_token_source_that_hangs(broker: Broker) -> None:
+    unblock = threading.Event()
+    client = gq.Client(url=broker.url, token=lambda: str(unblock.wait()), request_timeout=3600, retry_timeout=0.1)
+    with pytest.raises(gq.UnavailableError, match=r"has not returned one within [01]\b"):
+        client.enqueue("t")
+    unblock.set()
+
+
+@pytest.mark.slow
+def test_drain_ends_although_the_broker_has_become_unresponsive(app: gq.App, broker: Broker) -> None:
+    started, over = threading.Event(), threading.Event()
+
+    def hang(*_: object) -> str | None:
+        return "reject" if started.is_set() and over.wait() else None
+
+    with proxy(broker, hang) as url:
+        proxied = gq.App(app.queue, url=url, request_timeout=3600, retry_timeout=3600)
+
+        @proxied.handler("t")
+        def block() -> None:
+            started.set()
+            over.wait()
+
+        app.enqueue("t")
+        with working(proxied, drain_timeout=0):
+            assert started.wait(PATIENCE)
+        over.set()
 
 
 def test_final_status_of_a_proxy_is_not_retried(app: gq.App, broker: Broker) -> None:
@@ -207,6 +326,26 @@ def test_settlement_is_repeated_until_it_is_confirmed(broker: Broker, queue: str
             assert once.enqueue().wait(PATIENCE).state == "completed"
 
     assert runs == [1] and next(faults, None) is None
+
+
+def test_dropped_results_are_recorded_by_a_broker_that_takes_no_reason(app: gq.App, broker: Broker) -> None:
+    together = threading.Barrier(10)
+    with proxy(broker, lambda *_: "unknown-field") as url:
+        proxied = gq.App(app.queue, url=url)
+
+        @proxied.handler("t")
+        def odd_ones_are_dropped(number: int) -> object:
+            together.wait(PATIENCE)
+            return {number} if number % 2 else number
+
+        jobs = app.enqueue_many(map(odd_ones_are_dropped.new_job, range(10)))
+        with working(proxied, concurrency=10):
+            ended = [job.wait(PATIENCE) for job in jobs]
+
+    assert [(job.result, job.result_dropped) for job in ended] == [
+        (None, True) if n % 2 else (n, False) for n in range(10)
+    ]
+    assert {len(job.history) for job in ended} == {1}
 
 
 def test_job_that_arrives_during_the_last_poll_is_released(broker: Broker, queue: str) -> None:

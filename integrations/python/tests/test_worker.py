@@ -150,8 +150,11 @@ def test_unstorable_result_completes_the_job(app: gq.App, caplog: pytest.LogCapt
 
     with working(app):
         assert len(sized.enqueue(65_536).result(PATIENCE)) == 65_534
-        for job in [sized.enqueue(65_537), sized.enqueue(50 << 20), app.enqueue("object")]:
-            with pytest.raises(gq.ResultDroppedError) as raised:
+        reasons = ["larger than 64 KB", "larger than 64 KB", "type object is not JSON"]
+        for job, reason in zip(
+            [sized.enqueue(65_537), sized.enqueue(50 << 20), app.enqueue("object")], reasons, strict=True
+        ):
+            with pytest.raises(gq.ResultDroppedError, match=reason) as raised:
                 job.result(PATIENCE)
             assert (raised.value.status.state, len(raised.value.status.history)) == ("completed", 1)
 
@@ -468,3 +471,15 @@ def test_worker_rejects_a_queue_without_jobs(broker: Broker, queue: str) -> None
 
     with pytest.raises(gq.GqError, match="not a job queue"):
         gq.Worker(app).run()
+
+
+def test_error_in_one_queue_stops_the_worker_of_several(app: gq.App, broker: Broker) -> None:
+    broker.api("PUT", f"/queues/{app.queue}-plain", {"partitions": 1})
+    plain = gq.App(f"{app.queue}-plain", url=broker.url)
+    app.handler("t")(lambda: None)
+    with pytest.raises(ValueError, match=f"no handlers for the queue {plain.queue}"):
+        gq.Worker([app, plain])
+    plain.handler("u")(lambda: None)
+
+    with pytest.raises(gq.GqError, match="not a job queue"):
+        gq.Worker([app, plain]).run()

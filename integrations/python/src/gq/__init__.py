@@ -1,5 +1,7 @@
 """Background jobs on the gq message broker. Start with App."""
 
+__version__ = "0.5.0"
+
 from ._app import App, Handler
 from ._blocking import Client, JobHandle
 from ._client import AsyncClient, AsyncJobHandle
@@ -9,22 +11,24 @@ from ._errors import (
     JobCancelledError,
     JobError,
     JobFailedError,
+    JobTypeConflictError,
     NotFoundError,
     PermanentError,
     ResultDroppedError,
     ResultTimeoutError,
     RetryError,
+    Snooze,
     TlsError,
     TokenError,
     UnavailableError,
 )
 from ._grant import ClientCredentialsGrant
+from ._hooks import EventName, Middleware
 from ._job import Job
 from ._models import Attempt, BatchResult, BatchStatus, JobOptions, JobState, JobStatus, NewJob, Schedule
+from ._queue_models import JobCounts, QueueOptions, QueueSettings
 from ._settings import ClientOptions
 from ._worker import Worker
-
-__version__ = "0.5.0"
 
 __all__ = [
     "App",
@@ -37,23 +41,30 @@ __all__ = [
     "Client",
     "ClientCredentialsGrant",
     "ClientOptions",
+    "EventName",
     "GqError",
     "Handler",
     "Job",
     "JobCancelledError",
+    "JobCounts",
     "JobError",
     "JobFailedError",
     "JobHandle",
     "JobOptions",
     "JobState",
     "JobStatus",
+    "JobTypeConflictError",
+    "Middleware",
     "NewJob",
     "NotFoundError",
     "PermanentError",
+    "QueueOptions",
+    "QueueSettings",
     "ResultDroppedError",
     "ResultTimeoutError",
     "RetryError",
     "Schedule",
+    "Snooze",
     "TlsError",
     "TokenError",
     "UnavailableError",

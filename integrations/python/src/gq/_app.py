@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import functools
 import inspect
+import weakref
 from collections.abc import Callable, Coroutine
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
 
 from ._blocking import Client, JobHandle
 from ._client import AsyncJobHandle
 from ._codec import seconds
+from ._errors import PermanentError
+from ._hooks import EventName, Hooks, Layer, Middleware, layer, require_parameters
 from ._job import Job
 from ._models import JobOptions, NewJob, job_fields
 from ._settings import ClientOptions
@@ -19,8 +22,13 @@ if TYPE_CHECKING:
 
 P = TypeVar("P")
 R = TypeVar("R")
+M = TypeVar("M", bound=Middleware)
 
-_HANDLER_DEFAULTS = ("timeout", "max_attempts", "priority", "tags")
+_HANDLER_DEFAULTS = ("timeout", "max_attempts", "backoff", "ttl", "priority", "tags")
+_EVENT_DETAILS = {"started": (), "completed": ("result",), "failed": ("error",), "snoozed": ("delay",), "released": ()}
+
+APPS: weakref.WeakSet[App] = weakref.WeakSet()
+"""All apps of this process, among which a child process finds its handlers."""
 
 
 class Handler(Generic[P, R]):
@@ -33,11 +41,13 @@ class Handler(Generic[P, R]):
         functools.update_wrapper(self, function, updated=())
         self.type = type
         self._client = client
+        self._hooks: Hooks = client._hooks if isinstance(client, App) else Hooks()
         self._function = function
         self._defaults = defaults
         self._timeout = seconds("timeout", defaults.get("timeout") or 0)
         self._is_async = inspect.iscoroutinefunction(function)
         self._arity = _arity(type, function)
+        self._process: bool | None = None
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
         return self._function(*args, **kwargs)
@@ -54,8 +64,18 @@ class Handler(Generic[P, R]):
         """Works like enqueue, for asyncio."""
         return await self._client.aio.enqueue(self.type, payload, **(self._defaults | options))
 
+    @property
+    def _layers(self) -> list[Layer]:
+        return self._hooks.around_async if self._is_async else self._hooks.around_blocking
+
     def _invoke(self, job: Job) -> Any:
-        return self._function(*(job.payload, job)[: self._arity]) if self._arity else self._function()
+        if not self._arity:
+            return self._function()
+        try:
+            payload = job.payload
+        except ValueError as error:
+            raise PermanentError(str(error)) from None
+        return self._function(payload) if self._arity == 1 else self._function(payload, job)
 
 
 def _arity(type: str, function: Callable[..., Any]) -> int:
@@ -93,23 +113,49 @@ class App(Client):
     def __init__(self, queue: str = "jobs", **options: Unpack[ClientOptions]) -> None:
         super().__init__(queue, **options)
         self._handlers: dict[str, Handler[Any, Any]] = {}
+        self._hooks = Hooks()
+        APPS.add(self)
 
-    def handler(self, type: str, **defaults: Unpack[JobOptions]) -> _Decorator:
+    def use(self, middleware: M, for_async: Middleware | None = None) -> M:
+        """Wraps every attempt in a blocking or async function of (job, next). The first one added is outermost.
+
+        It returns the job's result, usually that of `next()`, which an async function awaits. Either kind can wrap
+        either kind of handler. Async handlers use `for_async` instead if it is given, and then need no thread.
+        """
+        around_blocking, around_async = layer(middleware), layer(for_async or middleware)
+        self._hooks.around_blocking.append(around_blocking)
+        self._hooks.around_async.append(around_async)
+        return middleware
+
+    def on(self, name: EventName, listener: Callable[..., object]) -> None:
+        """Calls a blocking or async function when an attempt starts or ends in a worker of this process.
+
+        It receives the job, and then the result of `completed`, the error of `failed` or the delay of `snoozed`. Its
+        errors are logged, and do not affect the job.
+        """
+        if name not in _EVENT_DETAILS:
+            raise ValueError(f"event: {name!r} (expected: one of {', '.join(_EVENT_DETAILS)})")
+        require_parameters(f"A listener of {name}", listener, "job", *_EVENT_DETAILS[name])
+        self._hooks.listeners.setdefault(name, []).append(listener)
+
+    def handler(self, type: str, *, process: bool | None = None, **defaults: Unpack[JobOptions]) -> _Decorator:
         """Registers a blocking or async function that takes (), (payload) or (payload, job) for a job type.
 
-        `timeout`, `max_attempts`, `priority` and `tags` are defaults for the jobs that are created through the handler.
-        The worker also applies `timeout` to any other job of this type that has none.
+        `timeout`, `max_attempts`, `backoff`, `ttl`, `priority` and `tags` are defaults for the jobs that are created
+        through the handler. The worker also applies `timeout` to any other job of this type that has none. `process`
+        sets whether it runs the function in a child process, and overrides the worker's `processes`.
         """
         if not isinstance(type, str):
             raise TypeError('The decorator needs a job type, as in @app.handler("send-mail").')
         if unsupported := [name for name in defaults if name not in _HANDLER_DEFAULTS]:
             raise TypeError(f"handler option: {unsupported[0]} (expected: one of {', '.join(_HANDLER_DEFAULTS)})")
-        job_fields(NewJob(type, **defaults))
+        job_fields(NewJob(type, **defaults), self.aio._values)
 
         def register(function: Callable[..., Any], /) -> Handler[Any, Any]:
             if type in self._handlers:
                 raise ValueError(f"The job type {type!r} already has a handler.")
             self._handlers[type] = Handler(self, type, function, defaults)
+            self._handlers[type]._process = process
             return self._handlers[type]
 
         return register

@@ -9,12 +9,16 @@ import functools
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, cast
+from uuid import UUID
 
 from ._client import AsyncClient, AsyncJobHandle
 from ._codec import Duration, Json
+from ._errors import JobTypeConflictError
 from ._io import io_thread
 from ._models import JobOptions, NewJob
 from ._settings import ClientOptions
+from ._shortcut import Shortcut
+from ._transport import Request
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -27,12 +31,20 @@ class _NeverSuspending(AsyncClient):
     def __init__(self, client: AsyncClient) -> None:
         self._queue = client._queue
         self._calls = client._calls
+        self._shared = client._shared
+        self._shortcut = Shortcut(self._queue.transport, self._calls)
+
+    async def _send_to_broker(self, request: Request) -> Json:
+        return self._shortcut.send(request)
+
+    async def _run_handlers(self, function: Callable[[None], None]) -> None:
+        function(None)
 
     async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
         return io_thread().call(exchange)
 
 
-def _run(coroutine: Coroutine[Any, Any, R]) -> R:
+def run_to_end(coroutine: Coroutine[Any, Any, R]) -> R:
     try:
         coroutine.send(None)
     except StopIteration as returned:
@@ -43,7 +55,7 @@ def _run(coroutine: Coroutine[Any, Any, R]) -> R:
 def _blocking(method: Callable[Concatenate[Any, P], Coroutine[Any, Any, R]]) -> Callable[Concatenate[Any, P], R]:
     @functools.wraps(method)
     def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        return _run(method(self._delegate, *args, **kwargs))
+        return run_to_end(method(self._delegate, *args, **kwargs))
 
     return call
 
@@ -54,7 +66,7 @@ def _iterating(method: Callable[Concatenate[Any, P], AsyncIterator[R]]) -> Calla
         items = method(self._delegate, *args, **kwargs)
         while True:
             try:
-                yield _run(cast(Coroutine[Any, Any, R], anext(items)))
+                yield run_to_end(cast(Coroutine[Any, Any, R], anext(items)))
             except StopAsyncIteration:
                 return
 
@@ -82,7 +94,7 @@ class JobHandle(Generic[R]):
 
     def result(self, timeout: Duration | None = None) -> R:
         """Waits for the result. Raises JobFailedError, JobCancelledError, ResultDroppedError or ResultTimeoutError."""
-        return _run(self._delegate.result(timeout))
+        return run_to_end(self._delegate.result(timeout))
 
     status = _blocking(AsyncJobHandle.status)
     wait = _blocking(AsyncJobHandle.wait)
@@ -110,20 +122,30 @@ class Client:
         return self.aio.queue
 
     def enqueue(self, type: str, payload: object = None, **options: Unpack[JobOptions]) -> JobHandle[Any]:
-        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id."""
-        return JobHandle(_run(self._delegate.enqueue(type, payload, **options)))
+        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id.
+
+        Raises JobTypeConflictError if that job has another type.
+        """
+        return JobHandle(run_to_end(self._delegate.enqueue(type, payload, **options)))
 
     def enqueue_many(self, jobs: Iterable[NewJob]) -> list[JobHandle[Any]]:
-        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored."""
-        return [JobHandle(handle) for handle in _run(self._delegate.enqueue_many(jobs))]
+        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored.
 
-    def job(self, id: str, *, key: str | None = None) -> JobHandle[Any]:
+        JobTypeConflictError is raised only after all other jobs are stored, and has their handles.
+        """
+        try:
+            return [JobHandle(handle) for handle in run_to_end(self._delegate.enqueue_many(jobs))]
+        except JobTypeConflictError as error:
+            error.handles = [JobHandle(each) if isinstance(each, AsyncJobHandle) else each for each in error.handles]
+            raise
+
+    def job(self, id: str | UUID, *, key: str | UUID | None = None) -> JobHandle[Any]:
         """Returns a handle without sending a request. The key is needed only if several jobs have the id."""
         return JobHandle(self._delegate.job(id, key=key))
 
-    def seal_batch(self, name: str, completion: NewJob) -> JobHandle[Any]:
+    def seal_batch(self, name: str | UUID, completion: NewJob) -> JobHandle[Any]:
         """Enqueues the job that runs once all jobs with `batch=name` have ended. Call it after enqueueing them."""
-        return JobHandle(_run(self._delegate.seal_batch(name, completion)))
+        return JobHandle(run_to_end(self._delegate.seal_batch(name, completion)))
 
     list_jobs = _iterating(AsyncClient.list_jobs)
     get_batch = _blocking(AsyncClient.get_batch)
@@ -134,3 +156,8 @@ class Client:
     resume_schedule = _blocking(AsyncClient.resume_schedule)
     fire_schedule = _blocking(AsyncClient.fire_schedule)
     delete_schedule = _blocking(AsyncClient.delete_schedule)
+    counts = _blocking(AsyncClient.counts)
+    settings = _blocking(AsyncClient.settings)
+    configure = _blocking(AsyncClient.configure)
+    pause = _blocking(AsyncClient.pause)
+    resume = _blocking(AsyncClient.resume)

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import asyncio
 import math
+import os
 import time
-import uuid
-from collections.abc import AsyncIterator, Coroutine, Iterable, Iterator, Mapping
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
+from functools import partial
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+from uuid import UUID
 
 from ._calls import Calls
 from ._codec import BODY_BYTES, ITEMS_MAX, Duration, Json, items_body, millis, present, seconds, to_json
@@ -17,6 +20,7 @@ from ._errors import (
     BrokerError,
     JobCancelledError,
     JobFailedError,
+    JobTypeConflictError,
     NotFoundError,
     ProxyError,
     ResultDroppedError,
@@ -35,18 +39,35 @@ from ._models import (
     batch_status,
     job_fields,
     job_status,
+    name_of,
     schedule,
 )
 from ._queue import Queue
+from ._queue_models import JobCounts, QueueOptions, QueueSettings, job_counts, queue_settings, settings_fields
 from ._settings import ClientOptions, resolve
 from ._transport import Request, Transport, path
+from ._values import Values
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
+    from .testing import InMemoryQueue
+
 R = TypeVar("R")
 
 _PAGE = 500
+_UNTRACED: AbstractContextManager[Mapping[str, str]] = nullcontext({})
+
+SUBSTITUTES: list[InMemoryQueue] = []
+"""The last one replaces the brokers."""
+
+
+@dataclass
+class _Shared:
+    """What can change after a blocking client and its asyncio client are created."""
+
+    sending: Callable[[Json], AbstractContextManager[Mapping[str, str]]] | None = None
+    """Surrounds each call that enqueues, and provides trace headers. It gets the job's fields if there is one job."""
 
 
 class AsyncClient:
@@ -58,23 +79,38 @@ class AsyncClient:
     def __init__(self, queue: str = "jobs", **options: Unpack[ClientOptions]) -> None:
         self._queue = Queue(queue, Transport(resolve(**options)))
         self._calls = Calls(self._queue)
+        self._shared = _Shared()
 
     @property
     def queue(self) -> str:
         return self._queue.name
 
+    @property
+    def _values(self) -> Values:
+        return self._queue.transport.settings.values
+
     async def enqueue(self, type: str, payload: object = None, **options: Unpack[JobOptions]) -> AsyncJobHandle[Any]:
-        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id."""
-        fields = _identified(NewJob(type, payload, **options))
-        response = await self._send_creating(Request("POST", f"{self._queue.path}/jobs", to_json(fields)))
-        return self._handle(fields, response)
+        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id.
+
+        Raises JobTypeConflictError if that job has another type.
+        """
+        return await self._enqueue(self._identified(NewJob(type, payload, **options)))
+
+    async def _enqueue(self, fields: Json) -> AsyncJobHandle[Any]:
+        with self._sending(fields) as trace:
+            request = Request("POST", f"{self._queue.path}/jobs", to_json(_traced(fields, trace)))
+            return self._handle(fields, await self._send_creating(request))
 
     async def enqueue_many(self, jobs: Iterable[NewJob]) -> list[AsyncJobHandle[Any]]:
-        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored."""
-        handles: list[AsyncJobHandle[Any]] = []
+        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored.
+
+        JobTypeConflictError is raised only after all other jobs are stored, and has their handles.
+        """
+        handles: list[Any] = []
         try:
-            for chunk in _chunks(jobs):
-                await self._enqueue_chunk(chunk, handles)
+            with self._sending({}) as trace:
+                for chunk in _chunks(_traced(self._identified(job), trace) for job in jobs):
+                    await self._enqueue_chunk(chunk, handles)
         except (BrokerError, ProxyError) as error:
             if not handles:
                 raise
@@ -82,9 +118,13 @@ class AsyncClient:
             if isinstance(error, ProxyError):
                 raise ProxyError(f"{stored} {error}") from None
             raise error.__class__(error.code, error.name, f"{stored} {error.detail}") from None
+        if conflict := next((each for each in handles if isinstance(each, JobTypeConflictError)), None):
+            first = JobTypeConflictError(*conflict.args)
+            first.handles = handles
+            raise first
         return handles
 
-    async def _enqueue_chunk(self, chunk: list[tuple[Json, bytes]], handles: list[AsyncJobHandle[Any]]) -> None:
+    async def _enqueue_chunk(self, chunk: list[tuple[Json, bytes]], handles: list[Any]) -> None:
         body = items_body(item for _, item in chunk)
         try:
             response = await self._send_creating(Request("POST", f"{self._queue.path}/enqueue", body))
@@ -94,11 +134,11 @@ class AsyncClient:
             await self._enqueue_chunk(chunk[: len(chunk) // 2], handles)
             await self._enqueue_chunk(chunk[len(chunk) // 2 :], handles)
         else:
-            handles += map(self._handle, (fields for fields, _ in chunk), response["items"])
+            handles += map(self._outcome, (fields for fields, _ in chunk), response["items"])
 
-    def job(self, id: str, *, key: str | None = None) -> AsyncJobHandle[Any]:
+    def job(self, id: str | UUID, *, key: str | UUID | None = None) -> AsyncJobHandle[Any]:
         """Returns a handle without sending a request. The key is needed only if several jobs have the id."""
-        return AsyncJobHandle(self, id, key)
+        return AsyncJobHandle(self, str(id), name_of(key))
 
     async def list_jobs(
         self,
@@ -117,14 +157,18 @@ class AsyncClient:
         async for item in self._items(f"{self._queue.path}/jobs", query):
             yield job_status(item)
 
-    async def seal_batch(self, name: str, completion: NewJob) -> AsyncJobHandle[Any]:
+    async def seal_batch(self, name: str | UUID, completion: NewJob) -> AsyncJobHandle[Any]:
         """Enqueues the job that runs once all jobs with `batch=name` have ended. Call it after enqueueing them."""
-        request = Request("POST", self._queue.path + path("batches", name, "seal"), to_json(job_fields(completion)))
-        return self._handle({}, await self._send_creating(request))
+        fields = job_fields(completion, self._values)
+        with self._sending(fields) as trace:
+            request = Request(
+                "POST", self._queue.path + path("batches", str(name), "seal"), to_json(_traced(fields, trace))
+            )
+            return self._handle({"type": completion.type}, await self._send_creating(request))
 
-    async def get_batch(self, name: str) -> BatchStatus:
+    async def get_batch(self, name: str | UUID) -> BatchStatus:
         """Counts the jobs of a batch."""
-        return batch_status(await self._send(Request("GET", self._queue.path + path("batches", name))))
+        return batch_status(await self._send(Request("GET", self._queue.path + path("batches", str(name)))))
 
     async def put_schedule(
         self,
@@ -143,7 +187,8 @@ class AsyncClient:
         if (cron is None) == (every is None):
             raise ValueError("A schedule needs either cron or every.")
         rule = present({"cron": cron, "zone": zone, "every_ms": millis("every", every), "skip_if_open": skip_if_open})
-        await self._send_creating(Request("PUT", self._schedule_path(name), to_json(rule | {"job": job_fields(job)})))
+        body = to_json(rule | {"job": job_fields(job, self._values)})
+        await self._send_creating(Request("PUT", self._schedule_path(name), body))
 
     async def get_schedule(self, name: str) -> Schedule:
         """Returns a schedule with its next and last firing."""
@@ -174,10 +219,55 @@ class AsyncClient:
             return False
         return True
 
+    async def counts(self) -> JobCounts:
+        """Counts the queue's jobs by state."""
+        queue = await self._send(Request("GET", self._queue.path))
+        if missing := queue["unavailable_partitions"]:
+            raise UnavailableError(f"The counts are incomplete, because the partitions {missing} are unavailable.")
+        return job_counts(queue["depth"])
+
+    async def settings(self) -> QueueSettings:
+        """Returns the queue's settings."""
+        return queue_settings((await self._send(Request("GET", self._queue.path)))["settings"])
+
+    async def configure(self, **changes: Unpack[QueueOptions]) -> QueueSettings:
+        """Changes these settings for all workers and keeps the others. It creates a missing queue."""
+        return await self._alter(settings_fields(changes))
+
+    async def pause(self) -> None:
+        """Suspends delivery. Enqueueing continues, and workers finish the jobs that they hold."""
+        await self._alter({"paused": True})
+
+    async def resume(self) -> None:
+        """Resumes delivery."""
+        await self._alter({"paused": False})
+
+    async def _alter(self, fields: Json) -> QueueSettings:
+        queue = await self._send_creating(Request("PATCH", self._queue.path, to_json(fields)))
+        return queue_settings(queue["settings"])
+
     def _schedule_path(self, name: str) -> str:
         return path("topics", self.queue, "schedules", name)
 
+    def _identified(self, job: NewJob) -> Json:
+        """The id is chosen before the first attempt, so that a retry cannot store a second job."""
+        fields = job_fields(job, self._values)
+        if "id" not in fields:
+            fields["id"] = os.urandom(16).hex()
+        return fields
+
+    def _sending(self, fields: Json) -> AbstractContextManager[Mapping[str, str]]:
+        return self._shared.sending(fields) if self._shared.sending else _UNTRACED
+
     def _handle(self, fields: Json, enqueued: Json) -> AsyncJobHandle[Any]:
+        outcome = self._outcome(fields, enqueued)
+        if isinstance(outcome, JobTypeConflictError):
+            raise outcome
+        return outcome
+
+    def _outcome(self, fields: Json, enqueued: Json) -> AsyncJobHandle[Any] | JobTypeConflictError:
+        if "known_type" in enqueued:
+            return JobTypeConflictError(enqueued["id"], fields.get("type", ""), enqueued["known_type"])
         return AsyncJobHandle(self, enqueued["id"], fields.get("key"), enqueued["created"])
 
     async def _items(self, resource: str, query: Mapping[str, object]) -> AsyncIterator[Json]:
@@ -192,13 +282,22 @@ class AsyncClient:
                 return
 
     async def _send(self, request: Request) -> Json:
+        if SUBSTITUTES:
+            return SUBSTITUTES[-1]._respond(self.queue, request)
         return await self._on_io_thread(self._calls.send(request))
 
     async def _send_creating(self, request: Request) -> Json:
+        return await (self._send(request) if SUBSTITUTES else self._send_to_broker(request))
+
+    async def _send_to_broker(self, request: Request) -> Json:
         return await self._on_io_thread(self._calls.send(request, creating=True))
 
+    async def _run_handlers(self, function: Callable[[asyncio.AbstractEventLoop | None], None]) -> None:
+        """Calls a blocking function with the event loop for async handlers."""
+        await asyncio.to_thread(function, asyncio.get_running_loop())
+
     async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
-        """The only place where the client suspends, which lets the blocking client replace it."""
+        """The blocking client replaces this and _run_handlers, which are the only places that suspend."""
         return await asyncio.wrap_future(io_thread().submit(exchange))
 
 
@@ -223,11 +322,11 @@ class AsyncJobHandle(Generic[R]):
         status = None
         while True:
             try:
-                status = await self._poll(deadline, first=status is None) if limit else await self.status()
+                status = await self._poll(deadline, first=status is None)
             except ProxyError:
                 raise
             except UnavailableError as error:
-                if time.monotonic() < deadline or not limit:
+                if time.monotonic() < deadline:
                     raise
                 message = f"Job {self.id!r} was not seen to end within {limit:g} s. {error}"
                 raise UnavailableUntilTimeoutError(message) from None
@@ -246,10 +345,8 @@ class AsyncJobHandle(Generic[R]):
         if status.state == "cancelled":
             raise JobCancelledError(f"Job {self.id!r} was cancelled.", status)
         if status.result_dropped or status.state == "ended":
-            raise ResultDroppedError(
-                f"Job {self.id!r} has ended, but its result was not stored. A result must be JSON of at most 64 KB.",
-                status,
-            )
+            reason = status.result_dropped_reason or "a result must be JSON of at most 64 KB"
+            raise ResultDroppedError(f"Job {self.id!r} has ended, but its result was not stored: {reason}.", status)
         return cast(R, status.result)
 
     async def cancel(self) -> bool:
@@ -277,6 +374,11 @@ class AsyncJobHandle(Generic[R]):
         return Request("GET", self._path(), query={"key": self.key or None})
 
     async def _poll(self, until: float, *, first: bool) -> JobStatus:
+        if SUBSTITUTES:
+            await self._client._run_handlers(
+                partial(SUBSTITUTES[-1]._finish, self._client.queue, self.id, self.key, until)
+            )
+            return await self.status()
         poll = self._client._calls.poll(self._status_request(), until, first=first)
         return job_status(await self._client._on_io_thread(poll))
 
@@ -285,19 +387,17 @@ class AsyncJobHandle(Generic[R]):
         await self._client._send(Request("POST", self._path(action), query=query, repeatable=repeatable))
 
 
-def _identified(job: NewJob) -> Json:
-    """The id is chosen before the first attempt, so that a retry cannot store a second job."""
-    fields = job_fields(job)
-    if "id" not in fields:
-        fields["id"] = uuid.uuid4().hex
-    return fields
+def _traced(fields: Json, trace: Mapping[str, str]) -> Json:
+    """A trace context that the caller has set takes precedence."""
+    if not trace or "traceparent" in fields.get("headers", ()):
+        return fields
+    return fields | {"headers": {**fields.get("headers", {}), **trace}}
 
 
-def _chunks(jobs: Iterable[NewJob]) -> Iterator[list[tuple[Json, bytes]]]:
+def _chunks(jobs: Iterable[Json]) -> Iterator[list[tuple[Json, bytes]]]:
     chunk: list[tuple[Json, bytes]] = []
     size = 0
-    for job in jobs:
-        fields = _identified(job)
+    for fields in jobs:
         item = to_json(fields)
         if chunk and (len(chunk) == ITEMS_MAX or size + len(item) > BODY_BYTES):
             yield chunk

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from ._models import JobStatus
@@ -53,6 +53,24 @@ class TokenError(GqError):
     """The identity provider rejected the request for a token. Raise it in a token function if no retry can help."""
 
 
+class JobTypeConflictError(GqError):
+    """A job was not enqueued, because the queue knows its key and id as a job of `known_type`."""
+
+    def __init__(self, id: str, type: str, known_type: str) -> None:
+        super().__init__(id, type, known_type)
+        self.id = id
+        self.type = type
+        self.known_type = known_type
+        self.handles: list[Any] = []
+        """After enqueue_many, the handle of each job in order, or its JobTypeConflictError."""
+
+    def __str__(self) -> str:
+        return (
+            f"The job of type {self.type!r} was not enqueued, because its id {self.id!r} belongs to a job of type "
+            f"{self.known_type!r}. Give each type its own ids, such as {f'{self.type}-{self.id}'!r}."
+        )
+
+
 class JobError(GqError):
     """A job has no result to return. `status` is its last known status."""
 
@@ -93,9 +111,22 @@ class RetryError(Exception):
 
     def __init__(self, message: str, delay: float | timedelta) -> None:
         super().__init__(message, delay)
-        self.delay = delay if isinstance(delay, timedelta) else timedelta(seconds=delay)
-        if not timedelta(0) <= self.delay <= _DELAY_MAX:
-            raise ValueError(f"delay: {delay} (expected: 0 to {_DELAY_MAX.days} days)")
+        self.delay = _checked(delay)
 
     def __str__(self) -> str:
         return str(self.args[0])
+
+
+class Snooze(Exception):
+    """Raise it in a handler to run the job again after `delay` seconds, without using an attempt."""
+
+    def __init__(self, delay: float | timedelta) -> None:
+        super().__init__(delay)
+        self.delay = _checked(delay)
+
+
+def _checked(delay: float | timedelta) -> timedelta:
+    duration = delay if isinstance(delay, timedelta) else timedelta(seconds=delay)
+    if not timedelta(0) <= duration <= _DELAY_MAX:
+        raise ValueError(f"delay: {delay} (expected: 0 to {_DELAY_MAX.days} days)")
+    return duration

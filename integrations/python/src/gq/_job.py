@@ -7,8 +7,9 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
-from ._codec import Duration, Json, decode, seconds, shorten, stored_bytes
+from ._codec import Duration, Json, seconds, shorten, stored_bytes
 from ._models import BatchResult, batch_result
+from ._values import FORMAT_HEADER, decode
 
 _PROGRESS_MAX = 500
 
@@ -16,7 +17,8 @@ _PROGRESS_MAX = 500
 class Job:
     """One attempt at a job. The worker passes it to a handler that has a second parameter. Thread-safe."""
 
-    def __init__(self, lease: Json) -> None:
+    def __init__(self, lease: Json, queue: str = "") -> None:
+        self.queue = queue
         self.id: str = lease.get("job_id", "")
         self.type: str = lease.get("type", "")
         self.attempt: int = lease["attempt"]
@@ -25,6 +27,7 @@ class Job:
         """The batch that counts this job."""
         self.batch_result: BatchResult | None = batch_result(lease["batch_result"]) if "batch_result" in lease else None
         """For a completion job, how the jobs of its batch ended."""
+        self._fields = lease
         self._record: Json = lease["record"]
         self._progress = ""
         self._cancelled = threading.Event()
@@ -39,7 +42,12 @@ class Job:
 
     @property
     def payload(self) -> Any:
-        return decode(self.raw_payload)
+        """Raises ValueError if the payload does not have the format that was recorded for it."""
+        format = None
+        for header in self._record["headers"]:
+            if header["name"] == FORMAT_HEADER:
+                format = header.get("value", {}).get("data")
+        return decode(self.raw_payload, format)
 
     @cached_property
     def headers(self) -> Mapping[str, str]:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable, Sequence
 
 from ._codec import Json
 from ._job import Job
+from ._outcomes import Outcome
 
 _TRUST = 0.25
 """How long a job may wait in the worker before the broker has to confirm that it was not cancelled."""
@@ -14,9 +16,9 @@ _TRUST = 0.25
 class Lease:
     """Times are those of the event loop. Expiry counts from the request, because the grant cannot be earlier."""
 
-    def __init__(self, fields: Json, requested_at: float, received_at: float) -> None:
+    def __init__(self, job: Job, fields: Json, requested_at: float, received_at: float) -> None:
         self.id: str = fields["lease"]
-        self.job = Job(fields)
+        self.job = job
         record = fields["record"]
         self.identity = (self.job.id, self.job.key) if self.job.id else (record["partition"], record["offset"])
         """The same for all attempts of a job."""
@@ -29,10 +31,17 @@ class Lease:
         self.started_at: float | None = None
         """When the job was given a slot."""
         self.called_at: float | None = None
-        """When its handler was called, which waits for a thread or for the application's event loop."""
+        """When its handler was called, which waits for a thread, a child process or the application's event loop."""
+        self.in_child = False
+        self.trace: Sequence[str] = ()
+        """Where its handler was in the child process when it was interrupted."""
+        self.verdict: Callable[[], Outcome] | None = None
+        """The outcome to report once its child process is dead."""
         self.timer: asyncio.TimerHandle | None = None
         self.open = True
         """False once the attempt has an outcome, or the lease is lost."""
+        self.announced = False
+        """Whether the listeners were notified of the start."""
         self.renewing = False
         self.settling = False
         self._renewed_at = requested_at
