@@ -11,7 +11,8 @@ final class StringFormat {
 
     static final String HEADER = "Gq-Job-Format";
 
-    private static final Pattern AIOHTTP = Pattern.compile("Python/\\S+ aiohttp/\\S+");
+    /** The libraries send JSON inside strings. Those of 0.4.0 have aiohttp's User-Agent or none, and a proxy may drop the others' header. */
+    private static final Pattern LIBRARY = Pattern.compile("Python/\\S+ aiohttp/\\S+|gq-(python|node)/.*");
 
     private StringFormat() {}
 
@@ -22,9 +23,7 @@ final class StringFormat {
                     ? JobFormat.JSON
                     : JobFormat.TEXT;
         }
-        // The Node and Python libraries of 0.4.0 send JSON inside strings. Only their User-Agent, none or aiohttp's,
-        // identifies them.
         String agent = request.header("User-Agent");
-        return agent == null || AIOHTTP.matcher(agent).matches() ? JobFormat.UNMARKED : JobFormat.TEXT;
+        return agent == null || LIBRARY.matcher(agent).matches() ? JobFormat.UNMARKED : JobFormat.TEXT;
     }
 }

@@ -77,6 +77,7 @@ class RestJobValuesTest {
         for (String headers : List.of(
                 "",
                 aiohttp,
+                "User-Agent: gq-node/0.5.0\r\n",
                 "Gq-Job-Format: json\r\n",
                 aiohttp + "Gq-Job-Format: text\r\n",
                 "User-Agent: curl/8\r\n")) {
@@ -92,7 +93,7 @@ class RestJobValuesTest {
                     + job.path("result_format").asText());
         }
 
-        assertThat(formats).containsExactly("/", "/", "json/", "text/text", "text/text");
+        assertThat(formats).containsExactly("/", "/", "/", "json/", "text/text", "text/text");
         assertThat(postWithHeaders(api, "/queues/libraries/jobs", "Gq-Job-Format: xml\r\n", "{}"))
                 .contains("400");
     }
