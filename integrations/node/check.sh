@@ -52,6 +52,8 @@ export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=fal
 cp -R "$GQ_ROOT/integrations/node/test/." "$work"
 cd "$work"
 npm install --silent "$tarball"
+node -e 'require("gq-jobs")' # while its optional dependency is absent
+ln -s "$GQ_ROOT/node_modules/@opentelemetry" node_modules
 "$GQ_ROOT/node_modules/.bin/tsc" --typeRoots "$GQ_ROOT/node_modules/@types"
 
 for part in "${parts[@]}"; do

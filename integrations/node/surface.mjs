@@ -1,22 +1,28 @@
 // Prints what a program may rely on in the package whose sources are in the given folder, one fact per line, for
 // tools/lint-released.sh.
 
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import ts from 'typescript';
 
 const sources = resolve(process.argv[2] ?? '');
-const entry = join(sources, 'index.ts');
-const program = ts.createProgram([entry], {
+const entries = ['index.ts', 'opentelemetry.ts'].map((file) => join(sources, file));
+const program = ts.createProgram(entries, {
   strict: true,
   target: ts.ScriptTarget.ES2023,
   module: ts.ModuleKind.Preserve,
 });
 const checker = program.getTypeChecker();
-const index = program.getSourceFile(entry);
-const module = index && checker.getSymbolAtLocation(index);
-if (!module) throw new Error(`${entry} is not a module.`);
 const exported = new Map(
-  checker.getExportsOfModule(module).map((alias) => [checker.getAliasedSymbol(alias), alias.name]),
+  entries.flatMap((entry) => {
+    const file = program.getSourceFile(entry);
+    const module = file && checker.getSymbolAtLocation(file);
+    if (!module) throw new Error(`${entry} is not a module.`);
+    const prefix = entry === entries[0] ? '' : `${basename(entry, '.ts')}/`;
+    return checker.getExportsOfModule(module).map((symbol) => {
+      const target = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+      return /** @type {const} */ ([target, prefix + symbol.name]);
+    });
+  }),
 );
 
 /** @param {ts.Node | undefined} node */

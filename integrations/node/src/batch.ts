@@ -2,7 +2,7 @@ import { invalid } from './checks.js';
 import { type Endpoint, segment } from './endpoint.js';
 import type { Enqueuer } from './enqueuer.js';
 import { ignoreNotFound } from './errors.js';
-import { EnqueuedJob } from './job-handle.js';
+import type { EnqueuedJob } from './job-handle.js';
 import { type EnqueueOptions, encodeJob, JOB_OPTIONS, type JobOptions, type NewJob } from './new-job.js';
 import { type BatchStatus, statusOf } from './status.js';
 import type { AnyJobs, JobArguments, JobType, PayloadOf, ResultOf } from './types.js';
@@ -47,11 +47,12 @@ export class Batch<Jobs = AnyJobs> {
     type: Type,
     ...[payload, options = {}]: JobArguments<PayloadOf<Jobs, Type>, JobOptions>
   ): Promise<EnqueuedJob<ResultOf<Jobs, Type>>> {
-    const body = JSON.stringify(encodeJob(type, payload, options, JOB_OPTIONS));
+    const job = encodeJob(type, payload, options, JOB_OPTIONS);
     await Promise.all(this.#pending);
     const path = `${this.#path}/seal`;
-    const { id, created } = await this.#endpoint.sendOrCreate<wire.Enqueued>({ method: 'POST', path, body });
-    return new EnqueuedJob(this.#endpoint, id, undefined, created);
+    return this.#enqueuer.submit(job, () =>
+      this.#endpoint.sendOrCreate({ method: 'POST', path, body: JSON.stringify(job) }),
+    );
   }
 
   /** Returns undefined if the batch has no jobs and is not sealed. */

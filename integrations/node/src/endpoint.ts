@@ -1,5 +1,6 @@
 import { checkName } from './checks.js';
 import { GqError, hasCode } from './errors.js';
+import type { Instrumentation } from './instrumentation.js';
 import { Limiter } from './limiter.js';
 import type { Logger } from './logger.js';
 import type { Settings } from './settings.js';
@@ -17,6 +18,7 @@ export class Endpoint {
   readonly name: string;
   readonly path: string;
   readonly logger: Logger;
+  readonly instrumentation: Instrumentation;
   readonly jobCalls = new Limiter(JOB_REQUESTS_MAX);
   /** Separate, so that long polls delay no other call. */
   readonly jobWaits = new Limiter(JOB_REQUESTS_MAX);
@@ -28,6 +30,7 @@ export class Endpoint {
     this.name = name;
     this.path = `/queues/${segment('name', name)}`;
     this.logger = settings.logger;
+    this.instrumentation = settings.instrumentation;
     this.#transport = new Transport(settings);
     this.#creates = settings.create;
   }

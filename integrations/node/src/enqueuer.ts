@@ -4,7 +4,7 @@ import type { Endpoint } from './endpoint.js';
 import { EnqueueManyError } from './enqueue-many-error.js';
 import { GqError, messageOf } from './errors.js';
 import { EnqueuedJob } from './job-handle.js';
-import { ENQUEUE_OPTIONS, type EnqueueOptions, encodeJob } from './new-job.js';
+import { ENQUEUE_OPTIONS, type EncodedJob, type EnqueueOptions, encodeJob } from './new-job.js';
 import type * as wire from './wire.js';
 
 export type UntypedJob = EnqueueOptions & { type: string; payload?: unknown };
@@ -23,8 +23,16 @@ export class Enqueuer {
   async one<Result>(type: string, payload: unknown, options: EnqueueOptions = {}): Promise<EnqueuedJob<Result>> {
     const job = encodeJob(type, payload, options, ENQUEUE_OPTIONS);
     job.id ??= randomUUID(); // before the first attempt, so that a retry cannot store the job twice
-    const { id, created } = await this.#batcher.add(job);
-    return new EnqueuedJob(this.#endpoint, id, job.key, created);
+    return this.submit(job, () => this.#batcher.add(job));
+  }
+
+  /** Sends the job inside the queue's instrumentation, which may add headers to it. */
+  submit<Result>(job: EncodedJob, send: () => Promise<wire.Enqueued>): Promise<EnqueuedJob<Result>> {
+    const { name, instrumentation } = this.#endpoint;
+    const store = () => send().then(({ id, created }) => new EnqueuedJob<Result>(this.#endpoint, id, job.key, created));
+    if (!instrumentation.enqueue) return store();
+    job.headers = { ...job.headers };
+    return instrumentation.enqueue({ queue: name, type: job.type, id: job.id, headers: job.headers }, store);
   }
 
   async many(jobs: readonly UntypedJob[]): Promise<EnqueuedJob[]> {

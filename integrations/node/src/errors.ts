@@ -4,6 +4,7 @@ import { checkNumber, YEAR_MS } from './checks.js';
 // An application can have several copies of this package, each with its own classes.
 const PERMANENT = Symbol.for('gq-jobs.PermanentError');
 const RETRY = Symbol.for('gq-jobs.RetryError');
+const SNOOZE = Symbol.for('gq-jobs.Snooze');
 
 /** A request failed, or a broker rejected it. */
 export class GqError extends Error {
@@ -56,8 +57,21 @@ export class RetryError extends Error {
   }
 }
 
+/** Throw it from a handler to run the job again after a delay, without using an attempt. */
+export class Snooze extends Error {
+  override name = 'Snooze';
+  readonly delayMs: number;
+
+  constructor(delayMs: number) {
+    checkNumber('delayMs', delayMs, 0, YEAR_MS);
+    super(`The job is snoozed for ${delayMs} ms.`);
+    this.delayMs = Math.ceil(delayMs);
+  }
+}
+
 Object.defineProperty(PermanentError.prototype, PERMANENT, { value: true });
 Object.defineProperty(RetryError.prototype, RETRY, { value: true });
+Object.defineProperty(Snooze.prototype, SNOOZE, { value: true });
 
 /** An attempt, or the wait for a result, exceeded its timeout. */
 export class TimeoutError extends Error {
@@ -94,13 +108,26 @@ export function retryOf(error: unknown): { retry?: false; delay_ms?: number } {
   }
 }
 
+/** @internal Returns the delay if the handler threw a `Snooze`. It never throws. */
+export function snoozeOf(error: unknown): number | undefined {
+  try {
+    return SNOOZE in Object(error) ? (error as Snooze).delayMs : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /** @internal Makes a lookup of something that does not exist return undefined. */
 export function ignoreNotFound(error: unknown): undefined {
   if (hasCode(error, 'UNKNOWN_RESOURCE', 'UNKNOWN_SCHEDULE', 'UNKNOWN_QUEUE', 'UNKNOWN_TOPIC')) return undefined;
   throw error;
 }
 
-/** @internal */
+/** @internal It never throws. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : inspect(error);
+  try {
+    return error instanceof Error ? String(error.message) : inspect(error);
+  } catch {
+    return 'a value that cannot be described';
+  }
 }

@@ -7,8 +7,10 @@ export {
   PermanentError,
   ResultDroppedError,
   RetryError,
+  Snooze,
   TimeoutError,
 } from './errors.js';
+export type { Instrumentation, OutgoingJob } from './instrumentation.js';
 export { EnqueuedJob, JobHandle, type ResultOptions } from './job-handle.js';
 export type { Logger } from './logger.js';
 export type { EnqueueOptions, JobOptions, NewJob } from './new-job.js';
@@ -19,5 +21,6 @@ export type { BatchCounts, BatchStatus, JobState, JobStatus } from './status.js'
 export { type ClientCredentialsOptions, clientCredentialsGrant } from './tokens/grant.js';
 export type { TokenSource } from './tokens/source.js';
 export type { AnyJobs, JobType, PayloadOf, ResultOf } from './types.js';
+export type { Listener, Middleware, WorkerEvents } from './worker/hooks.js';
 export type { Handlers, Job } from './worker/job.js';
 export { Worker, type WorkerOptions } from './worker/worker.js';

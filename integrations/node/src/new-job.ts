@@ -75,3 +75,6 @@ export function encodeJob(
     ...encodePayload(payload),
   };
 }
+
+/** @internal */
+export type EncodedJob = ReturnType<typeof encodeJob>;

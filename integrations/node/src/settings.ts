@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { checkInteger, checkOptions, invalid, TIMER_MS_MAX } from './checks.js';
 import { messageOf } from './errors.js';
-import type { Logger } from './logger.js';
+import type { Instrumentation } from './instrumentation.js';
+import { guarded, type Logger } from './logger.js';
 import { READ_INTERVAL_MS, tokenFileSource } from './tokens/file.js';
 import { TokenRefresher } from './tokens/refresher.js';
 import { cleanToken, type TokenSource } from './tokens/source.js';
@@ -20,6 +21,8 @@ export interface QueueOptions {
   create?: boolean;
   /** The default writes to standard error. */
   logger?: Logger;
+  /** Wraps each enqueue and attempt, such as `tracing()` of `gq-jobs/opentelemetry`. */
+  instrumentation?: Instrumentation;
 }
 
 /** Each value is the contents of a PEM file. */
@@ -38,18 +41,18 @@ export interface Settings {
   retryForMs: number;
   create: boolean;
   logger: Logger;
+  instrumentation: Instrumentation;
 }
 
 const DEFAULT_URLS = 'http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083';
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
-const log = (message: string) => console.error('gq: %s', message);
 
 /** @internal Applies the environment and the defaults. */
 export function settingsOf(options: QueueOptions): Settings {
-  checkOptions(options, ['urls', 'token', 'tokenFile', 'tls', 'retryForMs', 'create', 'logger']);
+  checkOptions(options, ['urls', 'token', 'tokenFile', 'tls', 'retryForMs', 'create', 'logger', 'instrumentation']);
   checkInteger('retryForMs', options.retryForMs, 0, TIMER_MS_MAX);
   const urls = parseUrls(options.urls ?? (process.env.GQ_HTTP_URL || DEFAULT_URLS));
-  const logger = options.logger ?? { info: log, warn: log };
+  const logger = guarded(options.logger);
   const token = tokenOf(options, logger);
   for (const url of urls.filter(({ protocol }) => protocol === 'http:')) {
     if (options.tls) throw invalid('urls', url.origin, 'https, because the option tls is set');
@@ -64,6 +67,7 @@ export function settingsOf(options: QueueOptions): Settings {
     retryForMs: options.retryForMs ?? 30_000,
     create: options.create ?? true,
     logger,
+    instrumentation: options.instrumentation ?? {},
   };
 }
 

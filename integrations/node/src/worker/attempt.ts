@@ -1,29 +1,36 @@
-import { decode, rawBytes } from '../codec.js';
+import { AsyncResource } from 'node:async_hooks';
 import type { Job } from './job.js';
 import type { Lease } from './lease.js';
-
-const PROGRESS_LENGTH_MAX = 500;
+import { type JobControl, RunningJob } from './running-job.js';
 
 /** The worker's side of a running job. */
-export class Attempt {
+export class Attempt implements JobControl {
   readonly lease: Lease;
+  readonly job: Job;
+  /** A copy of the async context in which the attempt was created, for its middleware, handler and listeners. */
+  readonly context = new AsyncResource('gq.job');
   readonly startedAt: number;
   /** Zero means no timeout. */
   readonly timeoutMs: number;
   /** When the worker ended the attempt without waiting for its handler, whose outcome then no longer counts. */
   abortedAt: number | undefined;
+  /** Created on demand, because a controller costs more than the rest of a short job. */
   #controller: AbortController | undefined;
 
   constructor(lease: Lease, defaultTimeoutMs: number, now: number) {
     this.lease = lease;
+    this.job = new RunningJob(lease.endpoint.name, lease.item, this);
     this.startedAt = now;
     this.timeoutMs = lease.item.timeout_ms ?? defaultTimeoutMs;
   }
 
-  /** Created on demand, because a controller costs more than the rest of a short job. */
-  get controller(): AbortController {
+  get signal(): AbortSignal {
     this.#controller ??= new AbortController();
-    return this.#controller;
+    return this.#controller.signal;
+  }
+
+  report(progress: string): void {
+    this.lease.progress = progress;
   }
 
   overdue(now: number): boolean {
@@ -32,52 +39,8 @@ export class Attempt {
 
   abort(reason: Error): void {
     this.abortedAt = performance.now();
-    this.controller.abort(reason);
-  }
-}
-
-/** The handler's side of a running job. */
-export class RunningJob implements Job {
-  readonly id: string;
-  readonly type: string;
-  readonly attempt: number;
-  readonly payload: unknown;
-  readonly batch: Job['batch'];
-  readonly batchResult: Job['batchResult'];
-  readonly #attempt: Attempt;
-
-  constructor(attempt: Attempt) {
-    const { item, jobId } = attempt.lease;
-    this.#attempt = attempt;
-    this.id = jobId;
-    this.type = item.type ?? '';
-    this.attempt = item.attempt;
-    this.payload = decode(item.record.value);
-    this.batch = item.batch;
-    this.batchResult = item.batch_result;
-  }
-
-  get key(): string {
-    return rawBytes(this.#attempt.lease.item.record.key).toString();
-  }
-
-  get bytes(): Uint8Array {
-    return rawBytes(this.#attempt.lease.item.record.value);
-  }
-
-  get headers(): Record<string, string> {
-    const own = this.#attempt.lease.item.record.headers.filter(({ name }) => !name.startsWith('gq-'));
-    return Object.fromEntries(own.map(({ name, value }) => [name, rawBytes(value).toString()]));
-  }
-
-  get signal(): AbortSignal {
-    return this.#attempt.controller.signal;
-  }
-
-  get progress(): Job['progress'] {
-    return (value) => {
-      const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
-      this.#attempt.lease.progress = text.slice(0, PROGRESS_LENGTH_MAX).toWellFormed();
-    };
+    const controller = this.#controller ?? new AbortController();
+    this.#controller = controller;
+    this.context.runInAsyncScope(() => controller.abort(reason));
   }
 }

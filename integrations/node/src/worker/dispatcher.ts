@@ -1,5 +1,6 @@
 import type { Endpoint } from '../endpoint.js';
 import { Backlog } from './backlog.js';
+import type { Hooks } from './hooks.js';
 import type { Lease } from './lease.js';
 import { Pace } from './pace.js';
 import { Poller } from './poller.js';
@@ -47,12 +48,12 @@ export class Dispatcher {
   #failure: unknown;
   #finish = () => {};
 
-  constructor(endpoint: Endpoint, handlers: Map<string, Handler>, settings: DispatcherSettings) {
+  constructor(endpoint: Endpoint, handlers: Map<string, Handler>, hooks: Hooks, settings: DispatcherSettings) {
     this.#concurrency = settings.concurrency;
     this.#pace = new Pace(settings.concurrency, settings.prefetch);
     this.#poller = new Poller(endpoint, { worker: settings.name, types: [...handlers.keys()], tags: settings.tags });
     this.#settler = new Settler(endpoint);
-    this.#runner = new Runner(handlers, settings.timeoutMs, endpoint.logger, {
+    this.#runner = new Runner(handlers, hooks, settings.timeoutMs, endpoint.logger, {
       ended: (lease, settlement) => this.#settle(lease, settlement),
       freed: (durationMs) => {
         this.#pace.finished(durationMs);

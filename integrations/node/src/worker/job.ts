@@ -6,6 +6,8 @@ export interface Job<Payload = unknown> {
   readonly id: string;
   readonly key: string;
   readonly type: string;
+  /** The queue's name. A worker always sets it. */
+  readonly queue?: string;
   /** Starts at 1. */
   readonly attempt: number;
   /** Its type is declared, not validated. */

@@ -1,7 +1,10 @@
+import type { Endpoint } from '../endpoint.js';
 import type * as wire from '../wire.js';
+import { jobIdOf } from './running-job.js';
 
 /** A leased job, from its receipt until its settlement. Times are values of `performance.now()`. */
 export class Lease {
+  readonly endpoint: Endpoint;
   readonly item: wire.Lease;
   readonly receivedAt: number;
   /** When the request that granted or last extended the lease was sent. The lease lasts at least from then. */
@@ -13,7 +16,8 @@ export class Lease {
   progress: string | undefined;
   progressSent: string | undefined;
 
-  constructor(item: wire.Lease, requestedAt: number, now: number) {
+  constructor(endpoint: Endpoint, item: wire.Lease, requestedAt: number, now: number) {
+    this.endpoint = endpoint;
     this.item = item;
     this.receivedAt = now;
     this.renewedAt = requestedAt;
@@ -21,7 +25,7 @@ export class Lease {
   }
 
   get jobId(): string {
-    return this.item.job_id ?? `${this.item.record.partition}-${this.item.record.offset}`;
+    return jobIdOf(this.item);
   }
 
   /** The same for all attempts of a job. */

@@ -74,7 +74,7 @@ export class Poller {
     if (this.#loggedAt !== undefined) this.#endpoint.logger.info(`Leasing from ${this.#endpoint.name} has resumed.`);
     this.#loggedAt = undefined;
     const now = performance.now();
-    return page.items.map((item) => new Lease(item, requestedAt, now));
+    return page.items.map((item) => new Lease(this.#endpoint, item, requestedAt, now));
   }
 
   async #recover(error: unknown): Promise<void> {

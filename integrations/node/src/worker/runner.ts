@@ -1,9 +1,10 @@
 import { AsyncResource } from 'node:async_hooks';
 import { DROPPED_RESULT, encodeResult } from '../codec.js';
-import { JobCancelledError, messageOf, retryOf, TimeoutError } from '../errors.js';
+import { JobCancelledError, messageOf, retryOf, snoozeOf, TimeoutError } from '../errors.js';
 import type { Logger } from '../logger.js';
-import { Attempt, RunningJob } from './attempt.js';
+import { Attempt } from './attempt.js';
 import { causeOf } from './cause.js';
+import { type Hooks, wrap } from './hooks.js';
 import type { Job } from './job.js';
 import type { Lease } from './lease.js';
 import type { Settlement } from './settler.js';
@@ -17,6 +18,12 @@ export interface RunnerListener {
   freed(durationMs: number): void;
 }
 
+type Outcome =
+  | { kind: 'completed'; result: unknown }
+  | { kind: 'failed' | 'lost'; error: unknown }
+  | { kind: 'snoozed'; delayMs: number }
+  | { kind: 'released' };
+
 /** How long an aborted handler keeps its slot. */
 const GRACE_MS = 1_000;
 /** Bounds the memory that hung handlers can leak. Beyond it, a hung handler keeps its slot. */
@@ -27,6 +34,7 @@ export class Runner {
   /** The attempts that occupy a slot. */
   readonly running = new Set<Attempt>();
   readonly #handlers: Map<string, Handler>;
+  readonly #hooks: Hooks;
   readonly #timeoutMs: number;
   readonly #logger: Logger;
   readonly #listener: RunnerListener;
@@ -36,26 +44,33 @@ export class Runner {
   readonly #aborted = new Map<string, Attempt>();
   #abandoned = 0;
 
-  constructor(handlers: Map<string, Handler>, timeoutMs: number, logger: Logger, listener: RunnerListener) {
+  constructor(
+    handlers: Map<string, Handler>,
+    hooks: Hooks,
+    timeoutMs: number,
+    logger: Logger,
+    listener: RunnerListener,
+  ) {
     this.#handlers = handlers;
+    this.#hooks = hooks;
     this.#timeoutMs = timeoutMs;
     this.#logger = logger;
     this.#listener = listener;
   }
 
   async run(lease: Lease, now: number): Promise<void> {
-    const attempt = new Attempt(lease, this.#timeoutMs, now);
+    const attempt = this.#context.runInAsyncScope(() => new Attempt(lease, this.#timeoutMs, now));
     this.running.add(attempt);
-    let outcome: () => Settlement;
+    let outcome: Outcome;
     try {
-      const result = await this.#call(new RunningJob(attempt));
-      outcome = () => this.#completion(lease, result);
+      outcome = { kind: 'completed', result: await attempt.context.runInAsyncScope(this.#start, this, attempt) };
     } catch (error) {
-      outcome = () => this.#failure(lease, error);
+      const delayMs = snoozeOf(error);
+      outcome = delayMs === undefined ? { kind: 'failed', error } : { kind: 'snoozed', delayMs };
     }
     const endedAt = performance.now();
     this.#enforce(attempt, endedAt); // no timer can run while a handler blocks the event loop
-    if (attempt.abortedAt === undefined) this.#listener.ended(lease, outcome());
+    if (attempt.abortedAt === undefined) this.#end(attempt, outcome);
     else if (this.#aborted.get(lease.identity) === attempt) this.#aborted.delete(lease.identity);
     if (this.running.delete(attempt)) this.#listener.freed(endedAt - now);
     else this.#abandoned--;
@@ -80,7 +95,7 @@ export class Runner {
     for (const attempt of this.running) {
       if (attempt.abortedAt !== undefined) continue;
       this.#logger.warn(`Job ${attempt.lease.jobId} exceeded drainTimeoutMs, and returns to the queue.`);
-      this.#abort(attempt, new JobCancelledError('The worker is stopping.'), { release: {} });
+      this.#abort(attempt, new JobCancelledError('The worker is stopping.'), { kind: 'released' });
     }
   }
 
@@ -90,10 +105,29 @@ export class Runner {
   }
 
   /** Asynchronous, so that a handler that throws immediately does not end within the call that starts it. */
-  async #call(job: Job): Promise<unknown> {
+  async #start(attempt: Attempt): Promise<unknown> {
+    const { job, lease } = attempt;
+    this.#hooks.emit('started', job);
+    const outermost = lease.endpoint.instrumentation.attempt;
+    const middleware = outermost ? [outermost, ...this.#hooks.middleware] : this.#hooks.middleware;
+    if (middleware.length === 0) return this.#call(attempt);
+    return wrap(middleware, job, async () => {
+      this.#throwIfEnded(attempt);
+      const result = await this.#call(attempt);
+      this.#throwIfEnded(attempt); // middleware must not commit the work of an attempt that has failed
+      return result;
+    });
+  }
+
+  #call({ job }: Attempt): unknown {
     const handler = this.#handlers.get(job.type);
     if (!handler) throw new Error(`This worker has no handler for the type '${job.type}'. Is this a job queue?`);
-    return this.#context.runInAsyncScope(() => new AsyncResource('gq.job')).runInAsyncScope(handler, undefined, job);
+    return handler(job);
+  }
+
+  #throwIfEnded(attempt: Attempt): void {
+    if (this.running.has(attempt)) this.#enforce(attempt, performance.now());
+    if (attempt.abortedAt !== undefined) throw attempt.signal.reason;
   }
 
   #enforce(attempt: Attempt, now: number): void {
@@ -102,18 +136,47 @@ export class Runner {
     if (lease.lost) {
       const message = `Job ${lease.jobId} was cancelled, or its lease expired.`;
       this.#logger.info(message);
-      this.#abort(attempt, new JobCancelledError(message), undefined);
+      const error = new JobCancelledError(message);
+      this.#abort(attempt, error, { kind: 'lost', error });
     } else if (attempt.overdue(now)) {
       const error = new TimeoutError(`The attempt did not end within ${attempt.timeoutMs} ms.`);
       error.stack = String(error); // the frames would be this package's, not the handler's
-      this.#abort(attempt, error, this.#failure(lease, error));
+      this.#abort(attempt, error, { kind: 'failed', error });
     }
   }
 
-  #abort(attempt: Attempt, reason: Error, settlement: Settlement | undefined): void {
+  #abort(attempt: Attempt, reason: Error, outcome: Outcome): void {
     this.#aborted.set(attempt.lease.identity, attempt);
     attempt.abort(reason);
+    this.#end(attempt, outcome);
+  }
+
+  #end(attempt: Attempt, outcome: Outcome): void {
+    const settlement = attempt.context.runInAsyncScope(this.#conclude, this, attempt, outcome);
     this.#listener.ended(attempt.lease, settlement);
+  }
+
+  /** Reports the outcome to the log and the listeners. The settlement comes first, so that no listener can change it. */
+  #conclude({ lease, job }: Attempt, outcome: Outcome): Settlement | undefined {
+    switch (outcome.kind) {
+      case 'completed': {
+        const settlement = this.#completion(lease, outcome.result);
+        this.#hooks.emit('completed', job, outcome.result);
+        return settlement;
+      }
+      case 'failed':
+      case 'lost': {
+        const settlement = outcome.kind === 'failed' ? this.#failure(lease, outcome.error) : undefined;
+        this.#hooks.emit('failed', job, outcome.error);
+        return settlement;
+      }
+      case 'snoozed':
+        this.#hooks.emit('snoozed', job, outcome.delayMs);
+        return { release: { delay_ms: outcome.delayMs } };
+      case 'released':
+        this.#hooks.emit('released', job);
+        return { release: {} };
+    }
   }
 
   #abandon(attempt: Attempt, now: number): void {

@@ -4,6 +4,7 @@ import { checkInteger, checkOptions, invalid, YEAR_MS } from '../checks.js';
 import type { Endpoint } from '../endpoint.js';
 import type { Logger } from '../logger.js';
 import { Dispatcher } from './dispatcher.js';
+import { Hooks, type Listener, type Middleware, type WorkerEvents } from './hooks.js';
 import type { Handlers } from './job.js';
 import type { Handler } from './runner.js';
 import { stopOnSignal } from './shutdown.js';
@@ -34,6 +35,7 @@ export class Worker {
    */
   readonly done: Promise<void>;
   readonly #dispatcher: Dispatcher;
+  readonly #hooks: Hooks;
   readonly #drainTimeoutMs: number;
 
   /** @internal */
@@ -47,7 +49,8 @@ export class Worker {
     const name = options.name ?? `${hostname()}-${process.pid}-${randomUUID().slice(0, 8)}`;
     this.name = name;
     this.#drainTimeoutMs = drainTimeoutMs;
-    this.#dispatcher = new Dispatcher(endpoint, byType(handlers, endpoint.logger), {
+    this.#hooks = new Hooks(endpoint.logger);
+    this.#dispatcher = new Dispatcher(endpoint, byType(handlers, endpoint.logger), this.#hooks, {
       name,
       concurrency,
       prefetch,
@@ -64,6 +67,23 @@ export class Worker {
       ignoreSignals?.();
       onStopped();
     });
+  }
+
+  /** Wraps the attempts that start from now on. The first middleware is outermost. No job starts before `work` has returned. */
+  use(middleware: Middleware): this {
+    this.#hooks.use(middleware);
+    return this;
+  }
+
+  /** Adds a listener, which is called before the broker has stored the outcome. Its errors are only logged. */
+  on<Name extends keyof WorkerEvents>(name: Name, listener: Listener<Name>): this {
+    this.#hooks.on(name, listener);
+    return this;
+  }
+
+  off<Name extends keyof WorkerEvents>(name: Name, listener: Listener<Name>): this {
+    this.#hooks.off(name, listener);
+    return this;
   }
 
   /**

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync } from 'node:fs';
 import { after, before, type TestContext } from 'node:test';
-import { type AnyJobs, Queue, type QueueOptions } from 'gq-jobs';
+import { type AnyJobs, Queue, type QueueOptions, type Worker } from 'gq-jobs';
 import { HOME, PORT_OFFSET, Process } from './processes.js';
 
 export const URL = `http://127.0.0.1:${8081 + PORT_OFFSET}`;
@@ -69,4 +69,16 @@ export function gate(): Promise<void> & { open(): void } {
     open = resolve;
   });
   return Object.assign(opened, { open });
+}
+
+/** Returns a list that receives a line for each of the worker's events. */
+export function recordEvents(worker: Worker): string[] {
+  const events: string[] = [];
+  worker
+    .on('started', () => events.push('started'))
+    .on('completed', (_, result) => events.push(`completed ${result}`))
+    .on('failed', (_, error) => events.push(`failed ${(error as Error).name}`))
+    .on('snoozed', (_, delayMs) => events.push(`snoozed ${delayMs}`))
+    .on('released', () => events.push('released'));
+  return events;
 }

@@ -1,0 +1,74 @@
+import { invalid } from '../checks.js';
+import { messageOf } from '../errors.js';
+import type { Logger } from '../logger.js';
+import type { Job } from './job.js';
+
+/** Wraps an attempt. `next` runs the remaining middleware and the handler. What it returns or throws is the outcome. */
+export type Middleware = (job: Job, next: () => Promise<unknown>) => unknown;
+
+/** The arguments of each event's listeners. Each attempt has `started`, and then exactly one of the others. */
+export interface WorkerEvents {
+  started: [job: Job];
+  completed: [job: Job, result: unknown];
+  /** The attempt threw or timed out, or the job no longer belongs to the worker. */
+  failed: [job: Job, error: unknown];
+  snoozed: [job: Job, delayMs: number];
+  /** The worker has returned the job to the queue without using an attempt. */
+  released: [job: Job];
+}
+
+export type Listener<Name extends keyof WorkerEvents> = (...values: WorkerEvents[Name]) => unknown;
+
+/** @internal Runs the handler inside the middleware, of which the first is outermost. */
+export function wrap(middleware: readonly Middleware[], job: Job, handler: () => unknown): Promise<unknown> {
+  const step = async (index: number): Promise<unknown> => {
+    const current = middleware[index];
+    return current ? current(job, () => step(index + 1)) : handler();
+  };
+  return step(0);
+}
+
+/** @internal A worker's middleware and listeners. The lists are replaced on a change, so a running attempt is unaffected. */
+export class Hooks {
+  middleware: readonly Middleware[] = [];
+  readonly #logger: Logger;
+  readonly #listeners: { [Name in keyof WorkerEvents]: readonly Listener<Name>[] } = {
+    started: [],
+    completed: [],
+    failed: [],
+    snoozed: [],
+    released: [],
+  };
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  use(middleware: Middleware): void {
+    if (typeof middleware !== 'function') throw invalid('middleware', middleware, 'a function');
+    this.middleware = [...this.middleware, middleware];
+  }
+
+  on<Name extends keyof WorkerEvents>(name: Name, listener: Listener<Name>): void {
+    if (typeof listener !== 'function') throw invalid('listener', listener, 'a function');
+    Object.assign(this.#listeners, { [name]: [...this.#listenersOf(name), listener] });
+  }
+
+  off<Name extends keyof WorkerEvents>(name: Name, listener: Listener<Name>): void {
+    Object.assign(this.#listeners, { [name]: this.#listenersOf(name).filter((each) => each !== listener) });
+  }
+
+  /** Never throws, and awaits no listener. */
+  emit<Name extends keyof WorkerEvents>(name: Name, ...values: WorkerEvents[Name]): void {
+    for (const listener of this.#listeners[name]) {
+      (async () => listener(...values))().catch((error) => {
+        this.#logger.warn(`A listener of '${name}' failed for job ${values[0].id}: ${messageOf(error)}`);
+      });
+    }
+  }
+
+  #listenersOf<Name extends keyof WorkerEvents>(name: Name): readonly Listener<Name>[] {
+    if (Object.hasOwn(this.#listeners, name)) return this.#listeners[name];
+    throw invalid('event', name, `one of ${Object.keys(this.#listeners).join(', ')}`);
+  }
+}

@@ -1,0 +1,64 @@
+import { decode, rawBytes } from '../codec.js';
+import type * as wire from '../wire.js';
+import type { Job } from './job.js';
+
+const PROGRESS_LENGTH_MAX = 500;
+
+/** What connects a handler to the worker that runs it. */
+export interface JobControl {
+  readonly signal: AbortSignal;
+  report(progress: string): void;
+}
+
+export function jobIdOf(item: wire.Lease): string {
+  return item.job_id ?? `${item.record.partition}-${item.record.offset}`;
+}
+
+/** The handler's side of a running job. */
+export class RunningJob implements Job {
+  readonly id: string;
+  readonly type: string;
+  readonly queue: string;
+  readonly attempt: number;
+  readonly payload: unknown;
+  readonly batch: Job['batch'];
+  readonly batchResult: Job['batchResult'];
+  readonly #record: wire.Lease['record'];
+  readonly #control: JobControl;
+
+  constructor(queue: string, item: wire.Lease, control: JobControl) {
+    this.#record = item.record;
+    this.#control = control;
+    this.id = jobIdOf(item);
+    this.type = item.type ?? '';
+    this.queue = queue;
+    this.attempt = item.attempt;
+    this.payload = decode(item.record.value);
+    this.batch = item.batch;
+    this.batchResult = item.batch_result;
+  }
+
+  get key(): string {
+    return rawBytes(this.#record.key).toString();
+  }
+
+  get bytes(): Uint8Array {
+    return rawBytes(this.#record.value);
+  }
+
+  get headers(): Record<string, string> {
+    const own = this.#record.headers.filter(({ name }) => !name.startsWith('gq-'));
+    return Object.fromEntries(own.map(({ name, value }) => [name, rawBytes(value).toString()]));
+  }
+
+  get signal(): AbortSignal {
+    return this.#control.signal;
+  }
+
+  get progress(): Job['progress'] {
+    return (value) => {
+      const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
+      this.#control.report(text.slice(0, PROGRESS_LENGTH_MAX).toWellFormed());
+    };
+  }
+}
