@@ -5,7 +5,7 @@ import { basename, join, resolve } from 'node:path';
 import ts from 'typescript';
 
 const sources = resolve(process.argv[2] ?? '');
-const entries = ['index.ts', 'opentelemetry.ts'].map((file) => join(sources, file));
+const entries = ['index.ts', 'opentelemetry.ts', 'testing.ts'].map((file) => join(sources, file));
 const program = ts.createProgram(entries, {
   strict: true,
   target: ts.ScriptTarget.ES2023,

@@ -4,7 +4,7 @@ import type { Instrumentation } from './instrumentation.js';
 import { Limiter } from './limiter.js';
 import type { Logger } from './logger.js';
 import type { Settings } from './settings.js';
-import { type Request, Transport } from './transport.js';
+import type { Request, Sender } from './transport.js';
 import type * as wire from './wire.js';
 
 const PARTITIONS = 6;
@@ -22,16 +22,18 @@ export class Endpoint {
   readonly jobCalls = new Limiter(JOB_REQUESTS_MAX);
   /** Separate, so that long polls delay no other call. */
   readonly jobWaits = new Limiter(JOB_REQUESTS_MAX);
-  readonly #transport: Transport;
+  /** The workers that lease from the queue, until they have stopped. */
+  readonly workers = new Set<{ readonly name: string; stop(): Promise<void> }>();
+  readonly #transport: Sender;
   readonly #creates: boolean;
   #creation: Promise<void> | undefined;
 
-  constructor(name: string, settings: Settings) {
+  constructor(name: string, settings: Settings, transport: Sender) {
     this.name = name;
     this.path = `/queues/${segment('name', name)}`;
     this.logger = settings.logger;
     this.instrumentation = settings.instrumentation;
-    this.#transport = new Transport(settings);
+    this.#transport = transport;
     this.#creates = settings.create;
   }
 

@@ -7,8 +7,9 @@ import { GqError } from './errors.js';
 import { type EnqueuedJob, JobHandle } from './job-handle.js';
 import type { EnqueueOptions, NewJob } from './new-job.js';
 import { Schedules } from './schedules.js';
-import { type QueueOptions, settingsOf } from './settings.js';
+import { connectionOf, type QueueOptions, settingsOf } from './settings.js';
 import { type JobState, type JobStatus, statusOf } from './status.js';
+import { type Sender, Transport } from './transport.js';
 import type { AnyJobs, JobArguments, JobType, PayloadOf, ResultOf } from './types.js';
 import type * as wire from './wire.js';
 import type { Handlers } from './worker/job.js';
@@ -35,14 +36,23 @@ export class Queue<Jobs = AnyJobs> {
   readonly schedules: Schedules<Jobs>;
   readonly #endpoint: Endpoint;
   readonly #enqueuer: Enqueuer;
-  readonly #workers = new Set<Worker>();
   #closed = false;
 
-  constructor(name = 'jobs', options: QueueOptions = {}) {
+  /** @param name the default is `jobs` */
+  constructor(name?: string, options?: QueueOptions);
+  /** @internal */
+  constructor(name: string, options: QueueOptions, sender: Sender);
+  constructor(name = 'jobs', options: QueueOptions = {}, sender?: Sender) {
+    const settings = settingsOf(options);
     this.name = name;
-    this.#endpoint = new Endpoint(name, settingsOf(options));
+    this.#endpoint = new Endpoint(name, settings, sender ?? new Transport(connectionOf(options, settings.logger)));
     this.#enqueuer = new Enqueuer(this.#endpoint);
     this.schedules = new Schedules(this.#endpoint);
+  }
+
+  /** @internal */
+  protected get endpoint(): Endpoint {
+    return this.#endpoint;
   }
 
   /** Resolves once the job is stored. Concurrent calls share requests, keep their order, and fail separately. */
@@ -61,9 +71,7 @@ export class Queue<Jobs = AnyJobs> {
   /** Starts a worker, which receives only the types that have a handler. */
   work(handlers: Handlers<Jobs>, options: WorkerOptions = {}): Worker {
     if (this.#closed) throw new GqError('CLOSED', 'The queue is closed.');
-    const worker = new Worker(this.#endpoint, handlers as Handlers, options, () => this.#workers.delete(worker));
-    this.#workers.add(worker);
-    return worker;
+    return new Worker(this.#endpoint, handlers as Handlers, options);
   }
 
   /** Refers to a job without a request. The key is needed only if several jobs have the id. */
@@ -101,7 +109,7 @@ export class Queue<Jobs = AnyJobs> {
   /** Stops the queue's workers, waits for enqueues in flight, and closes the connections, which fails other calls. */
   async close(): Promise<void> {
     this.#closed = true;
-    await Promise.all([...this.#workers].map((worker) => worker.stop()));
+    await Promise.all([...this.#endpoint.workers].map((worker) => worker.stop()));
     await this.#enqueuer.idle();
     await this.#endpoint.close();
   }

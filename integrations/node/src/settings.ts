@@ -35,24 +35,36 @@ export interface TlsOptions {
 
 /** @internal */
 export interface Settings {
-  urls: URL[];
-  token: string | TokenRefresher | undefined;
-  tls: { ca?: Buffer; cert?: Buffer; key?: Buffer };
-  retryForMs: number;
   create: boolean;
   logger: Logger;
   instrumentation: Instrumentation;
 }
 
+/** @internal */
+export interface Connection {
+  urls: URL[];
+  token: string | TokenRefresher | undefined;
+  tls: { ca?: Buffer; cert?: Buffer; key?: Buffer };
+  retryForMs: number;
+}
+
 const DEFAULT_URLS = 'http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083';
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
 
-/** @internal Applies the environment and the defaults. */
+/** @internal Applies the defaults. */
 export function settingsOf(options: QueueOptions): Settings {
   checkOptions(options, ['urls', 'token', 'tokenFile', 'tls', 'retryForMs', 'create', 'logger', 'instrumentation']);
+  return {
+    create: options.create ?? true,
+    logger: guarded(options.logger),
+    instrumentation: options.instrumentation ?? {},
+  };
+}
+
+/** @internal Applies the environment and the defaults. */
+export function connectionOf(options: QueueOptions, logger: Logger): Connection {
   checkInteger('retryForMs', options.retryForMs, 0, TIMER_MS_MAX);
   const urls = parseUrls(options.urls ?? (process.env.GQ_HTTP_URL || DEFAULT_URLS));
-  const logger = guarded(options.logger);
   const token = tokenOf(options, logger);
   for (const url of urls.filter(({ protocol }) => protocol === 'http:')) {
     if (options.tls) throw invalid('urls', url.origin, 'https, because the option tls is set');
@@ -65,9 +77,6 @@ export function settingsOf(options: QueueOptions): Settings {
     token,
     tls: urls.some(({ protocol }) => protocol === 'https:') ? tlsOf(options.tls ?? {}) : {},
     retryForMs: options.retryForMs ?? 30_000,
-    create: options.create ?? true,
-    logger,
-    instrumentation: options.instrumentation ?? {},
   };
 }
 
@@ -76,7 +85,7 @@ export function isConfidential({ protocol, hostname }: URL): boolean {
   return protocol === 'https:' || (protocol === 'http:' && LOOPBACK.test(hostname));
 }
 
-function tokenOf({ token, tokenFile }: QueueOptions, logger: Logger): Settings['token'] {
+function tokenOf({ token, tokenFile }: QueueOptions, logger: Logger): Connection['token'] {
   if (token !== undefined && tokenFile !== undefined) throw new TypeError('Set either the option token or tokenFile.');
   if (token === undefined && tokenFile === undefined) {
     token = process.env.GQ_TOKEN || undefined;
@@ -103,7 +112,7 @@ function parseUrls(urls: string | readonly string[]): URL[] {
   });
 }
 
-function tlsOf(tls: TlsOptions): Settings['tls'] {
+function tlsOf(tls: TlsOptions): Connection['tls'] {
   checkOptions(tls, ['ca', 'cert', 'key']);
   if (!tls.cert !== !tls.key) throw new TypeError('The options tls.cert and tls.key must be set together.');
   return {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
 import { GqError, hasCode, messageOf } from './errors.js';
-import type { Settings } from './settings.js';
+import type { Connection } from './settings.js';
 import { noToken } from './tokens/source.js';
 import type * as wire from './wire.js';
 
@@ -19,6 +19,12 @@ export interface Request {
   signal?: AbortSignal;
 }
 
+/** Answers the requests of one queue. */
+export interface Sender {
+  send<Response>(request: Request): Promise<Response>;
+  close(): Promise<void>;
+}
+
 /** A broker waits up to 5 s for an election before it responds. */
 export const RESPONSE_MS = 8_000;
 const CONNECT_MS = 3_000;
@@ -30,12 +36,12 @@ const TLS_FAILURE = /CERT|^ERR_SSL_|^ERR_OSSL_|^UNABLE_TO_/;
 type Outcome = { value: unknown } | { error: GqError };
 
 /** Sends requests to one broker for as long as it responds, and then to the next. Idle connections are unreferenced. */
-export class Transport {
-  readonly #settings: Settings;
+export class Transport implements Sender {
+  readonly #settings: Connection;
   readonly #agent: Agent;
   #current = 0;
 
-  constructor(settings: Settings) {
+  constructor(settings: Connection) {
     this.#settings = settings;
     this.#agent = new Agent({ connect: { ...settings.tls, timeout: CONNECT_MS }, keepAliveTimeout: 30_000 });
   }

@@ -39,7 +39,7 @@ export class Worker {
   readonly #drainTimeoutMs: number;
 
   /** @internal */
-  constructor(endpoint: Endpoint, handlers: Handlers, options: WorkerOptions, onStopped: () => void) {
+  constructor(endpoint: Endpoint, handlers: Handlers, options: WorkerOptions) {
     checkOptions(options, ['concurrency', 'timeoutMs', 'drainTimeoutMs', 'prefetch', 'tags', 'name', 'handleSignals']);
     const { concurrency = 1, timeoutMs = 0, drainTimeoutMs = 600_000, prefetch, tags, handleSignals = true } = options;
     checkInteger('concurrency', concurrency, 1, 10_000);
@@ -63,9 +63,10 @@ export class Worker {
           return this.stop();
         })
       : undefined;
+    endpoint.workers.add(this);
     this.done = this.#dispatcher.done.finally(() => {
       ignoreSignals?.();
-      onStopped();
+      endpoint.workers.delete(this);
     });
   }
 

@@ -1,0 +1,120 @@
+import { GqError } from '../errors.js';
+import type { EncodedJob } from '../new-job.js';
+import type * as wire from '../wire.js';
+import type { Settlement } from '../worker/settler.js';
+import { StoredJob } from './stored-job.js';
+
+export interface LeaseRequest {
+  worker: string;
+  types: string[];
+  tags?: string[];
+  max: number;
+}
+
+export type SettlementRequest = { lease: string } & (Settlement | { extend: { progress?: string } });
+
+const LEASE_LOST: wire.Problem = {
+  status: 409,
+  name: 'LEASE_LOST',
+  detail: 'The job no longer belongs to this worker.',
+  retriable: false,
+  outcome_unknown: false,
+};
+
+/** The jobs of a queue in memory. Its clock stands still until it is advanced. */
+export class Store {
+  readonly #jobs = new Map<string, StoredJob>();
+  readonly #leased = new Map<string, StoredJob>();
+  #now = Date.now();
+
+  get now(): number {
+    return this.#now;
+  }
+
+  /** In the order of their enqueues. */
+  get jobs(): StoredJob[] {
+    return [...this.#jobs.values()];
+  }
+
+  /** The end of the next delay, or Infinity. */
+  get nextDueAt(): number {
+    return this.jobs.reduce((at, job) => (job.state === 'scheduled' ? Math.min(at, job.dueAt) : at), Infinity);
+  }
+
+  enqueue(request: EncodedJob, afterBatch?: string): wire.Enqueued {
+    const job = new StoredJob(request, this.#now);
+    const identity = JSON.stringify([job.key, job.id]);
+    const known = this.#jobs.get(identity);
+    if (known && !(request.replace && known.state === 'cancelled')) return { id: job.id, created: false };
+    this.#jobs.set(identity, job);
+    if (afterBatch !== undefined) {
+      job.afterBatch = afterBatch;
+      job.delay(Infinity, this.#now);
+    }
+    return { id: job.id, created: true };
+  }
+
+  find(id: string, key: unknown): StoredJob {
+    const job = this.#jobs.get(JSON.stringify([key ?? id, id])) ?? this.jobs.find((each) => !key && each.id === id);
+    if (!job) throw new GqError('UNKNOWN_RESOURCE', `The job ${id} does not exist.`, { status: 404 });
+    return job;
+  }
+
+  batch(name: string): Omit<wire.Batch, 'completion'> {
+    const members = this.jobs.filter(({ request }) => request.batch === name);
+    const count = (state: string) => members.filter((job) => job.state === state).length;
+    const open = members.filter((job) => job.open).length;
+    return { name, open, completed: count('completed'), dead: count('dead'), cancelled: count('cancelled') };
+  }
+
+  /** Returns the jobs that the worker would receive next. */
+  available({ types, tags = [], max }: LeaseRequest): StoredJob[] {
+    this.#completeBatches();
+    return this.jobs
+      .filter(({ state, request }) => state === 'pending' && types.includes(request.type))
+      .filter(({ request }) => (request.tags ?? []).every((tag) => tags.includes(tag)))
+      .sort((a, b) => (b.request.priority ?? 0) - (a.request.priority ?? 0))
+      .slice(0, max);
+  }
+
+  lease(request: LeaseRequest): wire.Lease[] {
+    return this.available(request).map((job) => {
+      const lease = job.start(request.worker, this.#now);
+      this.#leased.set(lease.lease, job);
+      return lease;
+    });
+  }
+
+  /** Whether a worker holds a job. */
+  get busy(): boolean {
+    return this.jobs.some(({ state }) => state === 'in_flight');
+  }
+
+  settle(request: SettlementRequest): wire.SettlementOutcome {
+    const job = this.#leased.get(request.lease);
+    if (job?.state !== 'in_flight') return { error: LEASE_LOST };
+    if ('extend' in request) {
+      job.progress = request.extend.progress;
+    } else {
+      this.#leased.delete(request.lease);
+      job.settle(request, this.#now);
+    }
+    return {};
+  }
+
+  advanceTo(time: number): void {
+    this.#now = time;
+    for (const job of this.jobs) if (job.state === 'scheduled' && job.dueAt <= time) job.state = 'pending';
+  }
+
+  #completeBatches(): void {
+    for (const job of this.jobs) {
+      if (job.afterBatch === undefined || !job.open) continue;
+      const { name, open, ...counts } = this.batch(job.afterBatch);
+      if (open > 0) continue;
+      job.afterBatch = undefined;
+      job.batchResult = { batch: name, ...counts };
+      job.delay(0, this.#now);
+    }
+  }
+}

@@ -1,0 +1,142 @@
+import { isUtf8 } from 'node:buffer';
+import { randomUUID } from 'node:crypto';
+import { DROPPED_RESULT } from '../codec.js';
+import type { EncodedJob } from '../new-job.js';
+import type * as wire from '../wire.js';
+import type { Settlement } from '../worker/settler.js';
+
+/** No lease expires in memory, but a worker derives its renewals from the duration. */
+const LEASE_MS = 30_000;
+
+/** A job in memory. Its times are those of its store's clock. */
+export class StoredJob {
+  readonly request: EncodedJob;
+  readonly id: string;
+  readonly key: string;
+  state: wire.Job['state'];
+  dueAt: number;
+  /** The batch that a completion job still waits for. */
+  afterBatch: string | undefined;
+  batchResult: wire.Lease['batch_result'];
+  /** Identifies the current lease. */
+  token = '';
+  progress: string | undefined;
+  #attempts = 0;
+  #worker: string | undefined;
+  #completion: Pick<wire.Job, 'result' | 'result_dropped'> = {};
+  readonly #times: Pick<wire.Job, 'enqueued_ms' | 'started_ms' | 'ended_ms'>;
+  readonly #history: wire.Job['history'] = [];
+
+  constructor(request: EncodedJob, now: number) {
+    this.request = request;
+    this.id = request.id ?? randomUUID();
+    this.key = request.key ?? this.id;
+    this.dueAt = request.run_at_ms ?? now + (request.delay_ms ?? 0);
+    this.state = this.dueAt > now ? 'scheduled' : 'pending';
+    this.#times = { enqueued_ms: now };
+  }
+
+  get open(): boolean {
+    return this.state === 'scheduled' || this.state === 'pending' || this.state === 'in_flight';
+  }
+
+  start(worker: string, now: number): wire.Lease {
+    this.state = 'in_flight';
+    this.token = randomUUID();
+    this.#attempts++;
+    this.#worker = worker;
+    this.#times.started_ms = now;
+    return this.lease();
+  }
+
+  settle(settlement: Settlement, now: number): void {
+    if ('release' in settlement) {
+      this.#attempts--;
+      this.delay(settlement.release.delay_ms ?? 0, now);
+    } else if ('complete' in settlement) {
+      this.#completion = settlement.complete.result === DROPPED_RESULT ? { result_dropped: true } : settlement.complete;
+      this.#record(settlement.complete.result ?? '', now);
+      this.end('completed', now);
+    } else {
+      const { cause, retry = true, delay_ms } = settlement.fail;
+      this.#record(cause, now);
+      if (retry && this.#attempts < (this.request.max_attempts ?? 5)) this.delay(delay_ms ?? this.#backoffMs(), now);
+      else this.end('dead', now);
+    }
+  }
+
+  delay(delayMs: number, now: number): void {
+    this.dueAt = now + delayMs;
+    this.state = delayMs > 0 ? 'scheduled' : 'pending';
+  }
+
+  end(state: 'completed' | 'dead' | 'cancelled', now: number): void {
+    this.state = state;
+    this.#times.ended_ms = now;
+  }
+
+  retry(now: number): void {
+    this.#attempts = 0;
+    this.#times.ended_ms = undefined;
+    this.delay(0, now);
+  }
+
+  lease(): wire.Lease {
+    const { type, timeout_ms, batch, headers } = this.request;
+    const text = (data: string) => ({ encoding: 'utf8', data }) as const;
+    return {
+      lease: this.token,
+      lease_ms: LEASE_MS,
+      attempt: this.#attempts,
+      isolation: 'none',
+      job_id: this.id,
+      type,
+      timeout_ms: timeout_ms || undefined,
+      batch,
+      batch_result: this.batchResult,
+      record: {
+        partition: 0,
+        offset: 0,
+        key: text(this.key),
+        value: this.#payload(),
+        headers: Object.entries(headers ?? {}).map(([name, value]) => ({ name, value: text(value) })),
+      },
+    };
+  }
+
+  status(): wire.Job {
+    const { type, priority = 0, batch } = this.request;
+    return {
+      id: this.id,
+      key: this.key,
+      type,
+      state: this.state,
+      priority,
+      attempts: this.#attempts,
+      worker: this.#worker,
+      progress: this.progress,
+      ...this.#completion,
+      ...this.#times,
+      due_ms: this.state === 'scheduled' ? this.dueAt : undefined,
+      batch,
+      after_batch: this.afterBatch,
+      history: this.#history,
+      payload: this.#payload(),
+    };
+  }
+
+  #payload(): wire.Bytes {
+    const { payload = '', payload_base64 } = this.request;
+    if (payload_base64 === undefined) return { encoding: 'utf8', data: payload };
+    const bytes = Buffer.from(payload_base64, 'base64');
+    return isUtf8(bytes) ? { encoding: 'utf8', data: bytes.toString() } : { encoding: 'base64', data: payload_base64 };
+  }
+
+  #backoffMs(): number {
+    return Math.min(600_000, 1_000 * 2 ** (this.#attempts - 1));
+  }
+
+  #record(text: string, now: number): void {
+    this.#history.push({ ended_ms: now, worker: this.#worker ?? '', text });
+  }
+}

@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict';
+import { describe, type TestContext, test } from 'node:test';
+import { type Job, JobCancelledError, PermanentError, type Queue, Snooze } from 'gq-jobs';
+import { buildJob, TestQueue } from 'gq-jobs/testing';
+import { collect, newQueue, recordEvents, useBroker } from './support/broker.js';
+
+const HOUR_MS = 3_600_000;
+
+function testQueue(t: TestContext): TestQueue {
+  const queue = new TestQueue('jobs', { logger: { info() {}, warn() {} } });
+  t.after(() => queue.close());
+  return queue;
+}
+
+/** Returns what an application observes of a queue. */
+async function observe(queue: Queue): Promise<unknown[]> {
+  const outcome = (call: Promise<unknown>) => call.catch((error) => error.code ?? error.name);
+  const batch = queue.batch('all');
+  const jobs = await batch.enqueueMany([
+    { id: 'echo', type: 'echo', payload: { at: new Date(0) }, key: 'ada', headers: { tenant: 'acme' } },
+    { id: 'bytes', type: 'hex', payload: Buffer.of(0xff), priority: 9 },
+    { id: 'flaky', type: 'flaky', payload: 3 },
+    { id: 'hopeless', type: 'flaky', payload: 9 },
+    { id: 'limited', type: 'flaky', payload: 9, maxAttempts: 2 },
+    { id: 'permanent', type: 'permanent' },
+    { id: 'dropped', type: 'huge' },
+    { id: 'late', type: 'echo', delayMs: 50 },
+    { id: 'cancelled', type: 'echo', delayMs: HOUR_MS },
+  ]);
+  jobs.push(await batch.seal('summary'));
+  await queue.enqueueMany([
+    { id: 'unhandled', type: 'other' },
+    { id: 'tagged', type: 'echo', tags: ['gpu'] },
+  ]);
+  await queue.job('cancelled').cancel();
+  await queue.schedules.put('yearly', { cron: '0 0 1 1 *', type: 'other', skipIfOpen: true });
+  await queue.schedules.fire('yearly');
+  const seen: unknown[] = [
+    (await queue.enqueue('flaky', 1, { id: 'flaky' })).created,
+    (await queue.schedules.fire('yearly')).lastSkippedAt instanceof Date,
+    (await queue.schedules.pause('yearly')).paused,
+    await queue.schedules.get('missing'),
+    await queue.job('missing').status(),
+    await queue.batch('missing').status(),
+    (await batch.status())?.open,
+  ];
+  queue.work({
+    echo: ({ payload, key, headers, batch }) => ({ payload, key, headers, batch }),
+    hex: ({ payload }) => payload.toString('hex'),
+    flaky: ({ payload, attempt }) => (attempt < payload ? Promise.reject(new Error('busy')) : attempt),
+    permanent: () => Promise.reject(new PermanentError('no')),
+    huge: () => 'x'.repeat(70_000),
+    summary: ({ batchResult }) => batchResult,
+  });
+  for (const job of jobs) {
+    const result = await outcome(job.result());
+    const { id, state, attempts, payload } = (await job.status()) ?? {};
+    seen.push({ id, state, attempts, payload, result });
+  }
+  seen.push(await outcome(queue.job('flaky').cancel()), await outcome(queue.job('flaky').retry()));
+  seen.push((await collect(queue.list({ state: 'dead', order: 'oldest' }))).map(({ id }) => id).sort());
+  await queue.job('permanent').retry();
+  seen.push(await outcome(queue.job('permanent').result()), (await queue.job('permanent').status())?.attempts);
+  return seen;
+}
+
+describe('the testing module', () => {
+  useBroker();
+
+  test('builds a job with an encoded payload, a signal and recorded progress', () => {
+    const job = buildJob({ payload: { at: new Date(0) }, attempt: 3, id: 'one', headers: { tenant: 'acme' } });
+    const { payload, attempt, key, headers, progress, signal }: Job = job;
+    assert.deepEqual(
+      [payload, attempt, key, headers],
+      [{ at: '1970-01-01T00:00:00.000Z' }, 3, 'one', { tenant: 'acme' }],
+    );
+    progress('started');
+    progress({ done: 1 });
+    assert.deepEqual(job.reported, ['started', { done: 1 }]);
+    job.abort();
+    assert.ok(signal.reason instanceof JobCancelledError);
+    assert.throws(() => buildJob({ payload: new Map() }), /payload: Map/);
+  });
+
+  test('records jobs with their options, and runs none without a worker', async (t) => {
+    const queue = testQueue(t);
+    void queue.enqueue('mail', { to: 'ada' }, { delayMs: HOUR_MS, tags: ['eu'] });
+    await queue.drain({ forMs: 0 });
+    assert.deepEqual(
+      queue.jobs.map(({ type, payload, state, options }) => ({ type, payload, state, options })),
+      [{ type: 'mail', payload: { to: 'ada' }, state: 'scheduled', options: { delayMs: HOUR_MS, tags: ['eu'] } }],
+    );
+  });
+
+  test('drains chains, retries and snoozes through middleware, without waiting', async (t) => {
+    const queue = testQueue(t);
+    let snoozes = 1;
+    const worker = queue
+      .work({
+        async charge({ attempt }) {
+          if (snoozes-- > 0) throw new Snooze(HOUR_MS);
+          if (attempt === 1) throw new RangeError('declined');
+          await queue.enqueue('ship', undefined, { delayMs: 24 * HOUR_MS });
+          return 'charged';
+        },
+        ship: () => 'shipped',
+      })
+      .use(async (_, next) => `${await next()}!`);
+    const events = recordEvents(worker);
+    await queue.enqueue('charge');
+    await queue.drain();
+    assert.deepEqual(
+      events.filter((event) => event !== 'started'),
+      [`snoozed ${HOUR_MS}`, 'failed RangeError', 'completed charged!', 'completed shipped!'],
+    );
+    assert.deepEqual(await queue.counts(), {
+      scheduled: 0,
+      pending: 0,
+      in_flight: 0,
+      completed: 2,
+      dead: 0,
+      cancelled: 0,
+    });
+  });
+
+  test('advances by a limited time, and names a job that repeats for ever', async (t) => {
+    const queue = testQueue(t);
+    const events = recordEvents(queue.work({ poll: () => Promise.reject(new Snooze(HOUR_MS)) }));
+    await queue.enqueue('poll');
+    await queue.drain({ forMs: 3 * HOUR_MS });
+    assert.equal(events.filter((event) => event === 'started').length, 4);
+    await assert.rejects(queue.drain(), /set forMs/);
+  });
+
+  test('behaves like a queue on a broker', async (t) => {
+    assert.deepEqual(await observe(testQueue(t)), await observe(await newQueue(t)));
+  });
+});
