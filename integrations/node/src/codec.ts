@@ -3,9 +3,11 @@
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
 import { invalid } from './checks.js';
+import { messageOf } from './errors.js';
 import type * as wire from './wire.js';
 
 const RESULT_BYTES_MAX = 65_536;
+const REASON_LENGTH_MAX = 500;
 
 /** The shortest result that the broker records as dropped. */
 export const DROPPED_RESULT = ' '.repeat(RESULT_BYTES_MAX + 1);
@@ -17,8 +19,18 @@ export function encodePayload(value: unknown): { payload?: string; payload_base6
     : { payload: toJson('payload', value) };
 }
 
-/** Throws if the broker could not store the value. */
-export function encodeResult(value: unknown): string | undefined {
+/** A result as the broker stores it, or the reason why it cannot. */
+export type Completion = { result?: string } | { result_dropped: string };
+
+export function completionOf(value: unknown): Completion {
+  try {
+    return { result: encodeResult(value) };
+  } catch (error) {
+    return { result_dropped: messageOf(error).slice(0, REASON_LENGTH_MAX).toWellFormed() };
+  }
+}
+
+function encodeResult(value: unknown): string | undefined {
   if (value instanceof ArrayBuffer) return encodeResult(new Uint8Array(value));
   if (value instanceof Uint8Array && !isUtf8(value)) throw new TypeError('A binary result must be valid UTF-8.');
   const text = value instanceof Uint8Array ? bufferOf(value).toString() : toJson('result', value);

@@ -68,10 +68,15 @@ export class Queue<Jobs = AnyJobs> {
     return this.#enqueuer.many(jobs);
   }
 
-  /** Starts a worker, which receives only the types that have a handler. */
-  work(handlers: Handlers<Jobs>, options: WorkerOptions = {}): Worker {
+  /**
+   * Starts a worker, which receives only the types that have a handler.
+   *
+   * @param handlers the handlers, or the path or URL of a module whose default export they are. Those of a module run
+   *   in child processes or threads, which are killed on a timeout or cancellation.
+   */
+  work(handlers: Handlers<Jobs> | string | URL, options: WorkerOptions = {}): Worker {
     if (this.#closed) throw new GqError('CLOSED', 'The queue is closed.');
-    return new Worker(this.#endpoint, handlers as Handlers, options);
+    return new Worker(this.#endpoint, handlers as Handlers | string | URL, options);
   }
 
   /** Refers to a job without a request. The key is needed only if several jobs have the id. */

@@ -1,7 +1,11 @@
 import { AsyncResource } from 'node:async_hooks';
+import type { Completion } from '../codec.js';
 import type { Job } from './job.js';
 import type { Lease } from './lease.js';
 import { type JobControl, RunningJob } from './running-job.js';
+
+/** How long an aborted handler has to clean up. */
+export const GRACE_MS = 1_000;
 
 /** The worker's side of a running job. */
 export class Attempt implements JobControl {
@@ -14,6 +18,10 @@ export class Attempt implements JobControl {
   readonly timeoutMs: number;
   /** When the worker ended the attempt without waiting for its handler, whose outcome then no longer counts. */
   abortedAt: number | undefined;
+  /** Set while the executor has not yet started the handler that it was asked to run. */
+  waitingSince: number | undefined;
+  /** A result that was encoded where its handler ran, with the value that middleware has received for it. */
+  encoded: { value: unknown; completion: Completion } | undefined;
   /** Created on demand, because a controller costs more than the rest of a short job. */
   #controller: AbortController | undefined;
 

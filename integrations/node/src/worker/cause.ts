@@ -1,7 +1,7 @@
 import { inspect, types } from 'node:util';
 
 const LENGTH_MAX = 4_000;
-const CHAIN_MAX = 4;
+export const CHAIN_MAX = 4;
 const SEPARATOR = '\nCaused by: ';
 
 /**
@@ -25,12 +25,16 @@ export function causeOf(thrown: unknown): string {
 }
 
 /** The second test recognizes an error of another realm, such as a test runner's sandbox. */
-function isError(value: unknown): value is Error {
+export function isError(value: unknown): value is Error {
   return value instanceof Error || types.isNativeError(value);
 }
 
-function innerOf(error: unknown): unknown {
+export function innerOf(error: unknown): unknown {
   return isError(error) ? (error.cause ?? (error instanceof AggregateError ? error.errors[0] : undefined)) : undefined;
+}
+
+export function typeOf(error: Error): string {
+  return error.name === 'Error' ? error.constructor.name || 'Error' : error.name;
 }
 
 /** The innermost frames come first in a stack, so they survive the cut. */
@@ -38,12 +42,11 @@ function describe(error: unknown, lengthMax: number): string {
   if (!isError(error)) {
     return shorten(oneLine(`Error: ${typeof error === 'string' ? error : inspect(error, { depth: 0 })}`), lengthMax);
   }
-  const type = error.name === 'Error' ? error.constructor.name || 'Error' : error.name;
   const frames = String(error.stack)
     .split('\n')
     .filter((line) => /^\s+at /.test(line));
   const headline = oneLine(
-    shorten(`${type}: ${error.message}`, Math.max(lengthMax >> 1, lengthMax - frames.join('\n').length - 1)),
+    shorten(`${typeOf(error)}: ${error.message}`, Math.max(lengthMax >> 1, lengthMax - frames.join('\n').length - 1)),
   );
   return shorten([headline, ...frames].join('\n'), lengthMax);
 }

@@ -1,10 +1,11 @@
 import type { Endpoint } from '../endpoint.js';
 import { Backlog } from './backlog.js';
+import type { Executor } from './executor.js';
 import type { Hooks } from './hooks.js';
 import type { Lease } from './lease.js';
 import { Pace } from './pace.js';
 import { Poller } from './poller.js';
-import { type Handler, Runner } from './runner.js';
+import { Runner } from './runner.js';
 import { type Settlement, Settler } from './settler.js';
 
 export interface DispatcherSettings {
@@ -35,6 +36,7 @@ export class Dispatcher {
   /** Settles once the worker has stopped and holds no lease. */
   readonly done: Promise<void>;
   readonly #concurrency: number;
+  readonly #executor: Executor;
   readonly #backlog = new Backlog();
   readonly #pace: Pace;
   readonly #poller: Poller;
@@ -48,12 +50,13 @@ export class Dispatcher {
   #failure: unknown;
   #finish = () => {};
 
-  constructor(endpoint: Endpoint, handlers: Map<string, Handler>, hooks: Hooks, settings: DispatcherSettings) {
+  constructor(endpoint: Endpoint, executor: Executor, hooks: Hooks, settings: DispatcherSettings) {
     this.#concurrency = settings.concurrency;
+    this.#executor = executor;
     this.#pace = new Pace(settings.concurrency, settings.prefetch);
-    this.#poller = new Poller(endpoint, { worker: settings.name, types: [...handlers.keys()], tags: settings.tags });
+    this.#poller = new Poller(endpoint, () => ({ worker: settings.name, types: executor.types, tags: settings.tags }));
     this.#settler = new Settler(endpoint);
-    this.#runner = new Runner(handlers, hooks, settings.timeoutMs, endpoint.logger, {
+    this.#runner = new Runner(executor, hooks, settings.timeoutMs, endpoint.logger, {
       ended: (lease, settlement) => this.#settle(lease, settlement),
       freed: (durationMs) => {
         this.#pace.finished(durationMs);
@@ -63,6 +66,7 @@ export class Dispatcher {
     this.done = new Promise((resolve, reject) => {
       this.#finish = () => (this.#failure === undefined ? resolve() : reject(this.#failure));
     });
+    executor.open({ changed: () => this.#advance(), failed: (error) => this.#fail(error) });
     this.#tickAtLeastEvery(TICK_MS);
     this.#advance();
   }
@@ -104,7 +108,7 @@ export class Dispatcher {
     if (now >= endsAt) this.#runner.releaseAll();
     if (this.#runner.drained(now) && this.#poller.requested === 0 && this.#settler.unsettled === 0) {
       clearInterval(this.#ticker);
-      this.#finish();
+      void this.#executor.close().then(this.#finish);
     }
   }
 
@@ -115,7 +119,7 @@ export class Dispatcher {
   }
 
   #freeSlots(): number {
-    return this.#concurrency - this.#runner.running.size;
+    return Math.min(this.#concurrency, this.#executor.capacity) - this.#runner.running.size;
   }
 
   #exclusive(): boolean {
@@ -167,12 +171,12 @@ export class Dispatcher {
     const available = this.#backlog.length + this.#poller.requested;
     const wanted = this.#freeSlots() + prefetch - available;
     if (wanted < prefetch / 2 || !this.#poller.accepts(wanted)) return;
-    this.#poller
-      .poll(wanted, (leases) => this.#receive(leases))
-      .catch((error) => {
-        this.#failure = error;
-        this.stop(0);
-      });
+    this.#poller.poll(wanted, (leases) => this.#receive(leases)).catch((error) => this.#fail(error));
+  }
+
+  #fail(error: unknown): void {
+    this.#failure = error;
+    this.stop(0);
   }
 
   #receive(leases: Lease[]): void {

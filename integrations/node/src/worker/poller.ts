@@ -6,6 +6,12 @@ import { RESPONSE_MS } from '../transport.js';
 import type * as wire from '../wire.js';
 import { Lease } from './lease.js';
 
+interface Identity {
+  worker: string;
+  types: readonly string[];
+  tags?: readonly string[];
+}
+
 /** Cancelling a poll could strand the leases in its response, so polls are short and a stopping worker awaits them. */
 const WAIT_MS = 1_000;
 const PAUSE_MS = 500;
@@ -14,7 +20,7 @@ const LOG_INTERVAL_MS = 30_000;
 /** Leases jobs by long poll, and rides out failures. */
 export class Poller {
   readonly #endpoint: Endpoint;
-  readonly #identity: object;
+  readonly #identity: () => Identity;
   readonly #stopped = new AbortController();
   #succeeded = false;
   #loggedAt: number | undefined;
@@ -22,7 +28,7 @@ export class Poller {
   /** The number of jobs that the polls in flight may return. */
   requested = 0;
 
-  constructor(endpoint: Endpoint, identity: { worker: string; types: string[]; tags?: readonly string[] }) {
+  constructor(endpoint: Endpoint, identity: () => Identity) {
     this.#endpoint = endpoint;
     this.#identity = identity;
   }
@@ -61,7 +67,7 @@ export class Poller {
     const request = {
       method: 'POST' as const,
       path: `${this.#endpoint.path}/leases`,
-      body: JSON.stringify({ ...this.#identity, max, wait_ms: WAIT_MS }),
+      body: JSON.stringify({ ...this.#identity(), max, wait_ms: WAIT_MS }),
       timeoutMs: WAIT_MS + RESPONSE_MS,
       retryForMs: 0,
     };

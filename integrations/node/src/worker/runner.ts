@@ -1,15 +1,13 @@
 import { AsyncResource } from 'node:async_hooks';
-import { DROPPED_RESULT, encodeResult } from '../codec.js';
-import { JobCancelledError, messageOf, retryOf, snoozeOf, TimeoutError } from '../errors.js';
+import { completionOf, DROPPED_RESULT } from '../codec.js';
+import { JobCancelledError, retryOf, snoozeOf, TimeoutError } from '../errors.js';
 import type { Logger } from '../logger.js';
-import { Attempt } from './attempt.js';
+import { Attempt, GRACE_MS } from './attempt.js';
 import { causeOf } from './cause.js';
+import type { Executor } from './executor.js';
 import { type Hooks, wrap } from './hooks.js';
-import type { Job } from './job.js';
 import type { Lease } from './lease.js';
 import type { Settlement } from './settler.js';
-
-export type Handler = (job: Job) => unknown;
 
 export interface RunnerListener {
   /** Called once for each attempt. It has no settlement if its lease is lost. */
@@ -24,8 +22,8 @@ type Outcome =
   | { kind: 'snoozed'; delayMs: number }
   | { kind: 'released' };
 
-/** How long an aborted handler keeps its slot. */
-const GRACE_MS = 1_000;
+/** How long a job may wait for a child, which happens if one dies after the job was leased for it. */
+const WAIT_MS_MAX = 5_000;
 /** Bounds the memory that hung handlers can leak. Beyond it, a hung handler keeps its slot. */
 const ABANDONED_MAX = 1_000;
 
@@ -33,7 +31,9 @@ const ABANDONED_MAX = 1_000;
 export class Runner {
   /** The attempts that occupy a slot. */
   readonly running = new Set<Attempt>();
-  readonly #handlers: Map<string, Handler>;
+  readonly #executor: Executor;
+  /** How long an aborted handler keeps its slot. A kill follows the grace period, and takes a moment. */
+  readonly #graceMs: number;
   readonly #hooks: Hooks;
   readonly #timeoutMs: number;
   readonly #logger: Logger;
@@ -42,16 +42,13 @@ export class Runner {
   readonly #context = new AsyncResource('gq.worker');
   /** The attempts that have ended although their handlers have not, by the identity of their jobs. */
   readonly #aborted = new Map<string, Attempt>();
+  /** The outcomes of aborted attempts that wait for the kill, so that no retry can start beside their handlers. */
+  readonly #withheld = new Map<Attempt, Outcome>();
   #abandoned = 0;
 
-  constructor(
-    handlers: Map<string, Handler>,
-    hooks: Hooks,
-    timeoutMs: number,
-    logger: Logger,
-    listener: RunnerListener,
-  ) {
-    this.#handlers = handlers;
+  constructor(executor: Executor, hooks: Hooks, timeoutMs: number, logger: Logger, listener: RunnerListener) {
+    this.#executor = executor;
+    this.#graceMs = executor.kills ? 1.5 * GRACE_MS : GRACE_MS;
     this.#hooks = hooks;
     this.#timeoutMs = timeoutMs;
     this.#logger = logger;
@@ -71,7 +68,7 @@ export class Runner {
     const endedAt = performance.now();
     this.#enforce(attempt, endedAt); // no timer can run while a handler blocks the event loop
     if (attempt.abortedAt === undefined) this.#end(attempt, outcome);
-    else if (this.#aborted.get(lease.identity) === attempt) this.#aborted.delete(lease.identity);
+    else this.#stopped(attempt);
     if (this.running.delete(attempt)) this.#listener.freed(endedAt - now);
     else this.#abandoned--;
   }
@@ -86,7 +83,9 @@ export class Runner {
   review(now: number): void {
     for (const attempt of this.running) {
       this.#enforce(attempt, now);
-      if (attempt.abortedAt !== undefined && now - attempt.abortedAt >= GRACE_MS) this.#abandon(attempt, now);
+      if (attempt.abortedAt === undefined || now - attempt.abortedAt < this.#graceMs) continue;
+      this.#endWithheld(attempt);
+      this.#abandon(attempt, now);
     }
   }
 
@@ -101,7 +100,7 @@ export class Runner {
 
   /** Whether every handler that still occupies a slot was aborted, and has had its time to clean up. */
   drained(now: number): boolean {
-    return [...this.running].every(({ abortedAt }) => abortedAt !== undefined && now - abortedAt >= GRACE_MS);
+    return [...this.running].every(({ abortedAt }) => abortedAt !== undefined && now - abortedAt >= this.#graceMs);
   }
 
   /** Asynchronous, so that a handler that throws immediately does not end within the call that starts it. */
@@ -110,19 +109,13 @@ export class Runner {
     this.#hooks.emit('started', job);
     const outermost = lease.endpoint.instrumentation.attempt;
     const middleware = outermost ? [outermost, ...this.#hooks.middleware] : this.#hooks.middleware;
-    if (middleware.length === 0) return this.#call(attempt);
+    if (middleware.length === 0) return this.#executor.run(attempt);
     return wrap(middleware, job, async () => {
       this.#throwIfEnded(attempt);
-      const result = await this.#call(attempt);
+      const result = await this.#executor.run(attempt);
       this.#throwIfEnded(attempt); // middleware must not commit the work of an attempt that has failed
       return result;
     });
-  }
-
-  #call({ job }: Attempt): unknown {
-    const handler = this.#handlers.get(job.type);
-    if (!handler) throw new Error(`This worker has no handler for the type '${job.type}'. Is this a job queue?`);
-    return handler(job);
   }
 
   #throwIfEnded(attempt: Attempt): void {
@@ -138,6 +131,11 @@ export class Runner {
       this.#logger.info(message);
       const error = new JobCancelledError(message);
       this.#abort(attempt, error, { kind: 'lost', error });
+    } else if (attempt.waitingSince !== undefined) {
+      if (!attempt.overdue(now) && now - attempt.waitingSince < WAIT_MS_MAX) return;
+      const message = `Job ${lease.jobId} could not start in time, and returns to the queue.`;
+      this.#logger.warn(message);
+      this.#abort(attempt, new JobCancelledError(message), { kind: 'released' });
     } else if (attempt.overdue(now)) {
       const error = new TimeoutError(`The attempt did not end within ${attempt.timeoutMs} ms.`);
       error.stack = String(error); // the frames would be this package's, not the handler's
@@ -148,7 +146,19 @@ export class Runner {
   #abort(attempt: Attempt, reason: Error, outcome: Outcome): void {
     this.#aborted.set(attempt.lease.identity, attempt);
     attempt.abort(reason);
-    this.#end(attempt, outcome);
+    if (this.#executor.kills) this.#withheld.set(attempt, outcome);
+    else this.#end(attempt, outcome);
+  }
+
+  #stopped(attempt: Attempt): void {
+    if (this.#aborted.get(attempt.lease.identity) === attempt) this.#aborted.delete(attempt.lease.identity);
+    this.#endWithheld(attempt);
+  }
+
+  #endWithheld(attempt: Attempt): void {
+    const outcome = this.#withheld.get(attempt);
+    this.#withheld.delete(attempt);
+    if (outcome) this.#end(attempt, outcome);
   }
 
   #end(attempt: Attempt, outcome: Outcome): void {
@@ -157,10 +167,11 @@ export class Runner {
   }
 
   /** Reports the outcome to the log and the listeners. The settlement comes first, so that no listener can change it. */
-  #conclude({ lease, job }: Attempt, outcome: Outcome): Settlement | undefined {
+  #conclude(attempt: Attempt, outcome: Outcome): Settlement | undefined {
+    const { lease, job } = attempt;
     switch (outcome.kind) {
       case 'completed': {
-        const settlement = this.#completion(lease, outcome.result);
+        const settlement = this.#completion(attempt, outcome.result);
         this.#hooks.emit('completed', job, outcome.result);
         return settlement;
       }
@@ -191,13 +202,14 @@ export class Runner {
     this.#listener.freed(now - attempt.startedAt);
   }
 
-  #completion(lease: Lease, result: unknown): Settlement {
-    try {
-      return { complete: { result: encodeResult(result) } };
-    } catch (error) {
-      this.#logger.warn(`Job ${lease.jobId} has completed, but its result is dropped: ${messageOf(error)}`);
-      return { complete: { result: DROPPED_RESULT } };
-    }
+  #completion({ lease, encoded }: Attempt, result: unknown): Settlement {
+    // An object is encoded again if middleware may have changed it.
+    const unchanged =
+      encoded && encoded.value === result && (typeof result !== 'object' || this.#hooks.middleware.length === 0);
+    const complete = unchanged ? encoded.completion : completionOf(result);
+    if (!('result_dropped' in complete)) return { complete };
+    this.#logger.warn(`Job ${lease.jobId} has completed, but its result is dropped: ${complete.result_dropped}`);
+    return { complete: { result: DROPPED_RESULT } };
   }
 
   #failure(lease: Lease, error: unknown): Settlement {

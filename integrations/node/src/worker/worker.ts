@@ -1,17 +1,21 @@
 import { randomUUID } from 'node:crypto';
-import { hostname } from 'node:os';
+import { availableParallelism, hostname } from 'node:os';
 import { checkInteger, checkOptions, invalid, YEAR_MS } from '../checks.js';
 import type { Endpoint } from '../endpoint.js';
+import { Pool } from '../isolation/pool.js';
 import type { Logger } from '../logger.js';
 import { Dispatcher } from './dispatcher.js';
+import type { Executor } from './executor.js';
+import { LocalHandlers } from './handlers.js';
 import { Hooks, type Listener, type Middleware, type WorkerEvents } from './hooks.js';
 import type { Handlers } from './job.js';
-import type { Handler } from './runner.js';
 import { stopOnSignal } from './shutdown.js';
 
 export interface WorkerOptions {
-  /** The number of jobs that run at a time. The default is 1. */
+  /** The number of jobs that run at a time. The default is 1, or the number of processors for handlers in a module. */
   concurrency?: number;
+  /** Where the handlers of a module run. The default is `process`. */
+  isolation?: 'process' | 'thread';
   /** The timeout of jobs that have none of their own. The default is no timeout. */
   timeoutMs?: number;
   /** How long running jobs may continue once the worker is stopping. The default is ten minutes. */
@@ -39,18 +43,28 @@ export class Worker {
   readonly #drainTimeoutMs: number;
 
   /** @internal */
-  constructor(endpoint: Endpoint, handlers: Handlers, options: WorkerOptions) {
-    checkOptions(options, ['concurrency', 'timeoutMs', 'drainTimeoutMs', 'prefetch', 'tags', 'name', 'handleSignals']);
-    const { concurrency = 1, timeoutMs = 0, drainTimeoutMs = 600_000, prefetch, tags, handleSignals = true } = options;
-    checkInteger('concurrency', concurrency, 1, 10_000);
+  constructor(endpoint: Endpoint, handlers: Handlers | string | URL, options: WorkerOptions) {
+    checkOptions(options, [
+      'concurrency',
+      'isolation',
+      'timeoutMs',
+      'drainTimeoutMs',
+      'prefetch',
+      'tags',
+      'name',
+      'handleSignals',
+    ]);
+    const { timeoutMs = 0, drainTimeoutMs = 600_000, prefetch, tags, handleSignals = true } = options;
+    checkInteger('concurrency', options.concurrency, 1, 10_000);
     checkInteger('timeoutMs', timeoutMs, 0, YEAR_MS);
     checkInteger('drainTimeoutMs', drainTimeoutMs, 0, YEAR_MS);
     checkInteger('prefetch', prefetch, 0, 10_000);
+    const [executor, concurrency] = executorOf(handlers, options, endpoint.logger);
     const name = options.name ?? `${hostname()}-${process.pid}-${randomUUID().slice(0, 8)}`;
     this.name = name;
     this.#drainTimeoutMs = drainTimeoutMs;
     this.#hooks = new Hooks(endpoint.logger);
-    this.#dispatcher = new Dispatcher(endpoint, byType(handlers, endpoint.logger), this.#hooks, {
+    this.#dispatcher = new Dispatcher(endpoint, executor, this.#hooks, {
       name,
       concurrency,
       prefetch,
@@ -99,27 +113,14 @@ export class Worker {
   }
 }
 
-function byType(handlers: Handlers, logger: Logger): Map<string, Handler> {
-  const entries = Object.entries(handlers);
-  const methods = inheritedMethods(handlers);
-  // A class's helper methods must not become job types that any producer can call.
-  if (methods.length > 0) {
-    logger.warn(`These methods of a class handle no jobs: ${methods.join(', ')}. Declare handlers as properties.`);
+/** Returns the executor, and its default concurrency. */
+function executorOf(handlers: Handlers | string | URL, options: WorkerOptions, logger: Logger): [Executor, number] {
+  const { isolation } = options;
+  if (typeof handlers !== 'string' && !(handlers instanceof URL)) {
+    if (isolation !== undefined)
+      throw invalid('handlers', handlers, "a module's path or URL, because isolation is set");
+    return [new LocalHandlers(handlers, logger), options.concurrency ?? 1];
   }
-  if (entries.length === 0) throw invalid('handlers', handlers, 'an object with a function for each job type');
-  return new Map(
-    entries.map(([type, handler]) => {
-      if (typeof handler !== 'function') throw invalid(`handlers.${type}`, handler, 'a function');
-      return [type, handler.bind(handlers)];
-    }),
-  );
-}
-
-function inheritedMethods(value: object): string[] {
-  const prototype: object | null = Object.getPrototypeOf(value);
-  if (!prototype || !Object.getPrototypeOf(prototype)) return [];
-  const own = Object.entries(Object.getOwnPropertyDescriptors(prototype))
-    .filter(([name, member]) => name !== 'constructor' && typeof member.value === 'function')
-    .map(([name]) => name);
-  return [...own, ...inheritedMethods(prototype)];
+  const size = options.concurrency ?? availableParallelism();
+  return [new Pool({ module: handlers, isolation: isolation ?? 'process', size, logger }), size];
 }

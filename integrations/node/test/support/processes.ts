@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -50,6 +50,11 @@ export class Process {
     this.child.kill(signal);
     return this.exited;
   }
+}
+
+/** A process whose parent has died can remain a zombie. */
+export function isAlive(pid: number): boolean {
+  return /^\s*[^Z\s]/.test(spawnSync('ps', ['-o', 'stat=', '-p', `${pid}`], { encoding: 'utf8' }).stdout);
 }
 
 /** Runs a program of the clone, and returns its output. */

@@ -5,11 +5,11 @@ import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue } from 'gq-jobs';
 
-const { listens, ...options } = JSON.parse(String(process.argv[3]));
+const { listens, module, ...options } = JSON.parse(String(process.argv[3]));
 if (listens) createServer().listen(0, '127.0.0.1');
 
 const worker = new Queue(process.argv[2]).work(
-  {
+  module ?? {
     async double({ id, payload }) {
       console.log(`started ${id}`);
       await sleep(20);

@@ -1,0 +1,97 @@
+// The program of a child process or thread. It loads a module's handlers, and runs one job at a time.
+
+import { AsyncResource } from 'node:async_hooks';
+import { parentPort } from 'node:worker_threads';
+import { invalid } from '../checks.js';
+import { completionOf } from '../codec.js';
+import { LocalHandlers } from '../worker/handlers.js';
+import { type Middleware, wrap } from '../worker/hooks.js';
+import { RunningJob } from '../worker/running-job.js';
+import { endWithParent } from './orphan.js';
+import { pack, unpack } from './packed-error.js';
+import { type FromChild, IN_CHILD, type ToChild } from './protocol.js';
+
+const PROGRESS_WINDOW_MS = 100;
+const PROGRESS_BURST = 10;
+
+const [moduleUrl = '', parentPid] = process.argv.splice(2);
+const inbox: { on(event: 'message', listener: (message: ToChild) => void): unknown } = parentPort ?? process;
+let controller = new AbortController();
+
+/** Resolves once the message has left, so that it arrives even if the process dies next. */
+function send(message: FromChild): Promise<unknown> {
+  return new Promise((resolve) =>
+    parentPort ? resolve(parentPort.postMessage(message)) : process.send?.(message, resolve),
+  );
+}
+
+async function load(): Promise<{ handlers: LocalHandlers; middleware: Middleware[] }> {
+  const namespace = await import(moduleUrl);
+  // The exports of a CommonJS module arrive as the default export.
+  const exported = typeof namespace.default?.default === 'object' ? namespace.default : namespace;
+  const { default: handlers, middleware = [] } = exported;
+  if (typeof handlers !== 'object' || handlers === null) {
+    throw invalid('the default export', handlers, 'an object with a function for each job type');
+  }
+  if (!Array.isArray(middleware)) throw invalid('the export middleware', middleware, 'an array of functions');
+  const log = (message: string) => void send({ gq: 'log', message });
+  return { handlers: new LocalHandlers(handlers, { info: log, warn: log }), middleware };
+}
+
+/** Sends progress without a timer where it can, because none fires while the handler computes. */
+function progressReporter(): { report(progress: string): void; close(): void } {
+  let [windowAt, sent, latest, closed] = [-Infinity, 0, '', false];
+  let timer: NodeJS.Timeout | undefined;
+  const report = (progress: string) => {
+    if (closed) return;
+    latest = progress;
+    const now = performance.now();
+    if (now - windowAt >= PROGRESS_WINDOW_MS) [windowAt, sent] = [now, 0];
+    if (sent++ < PROGRESS_BURST) {
+      void send({ gq: 'progress', progress });
+      return;
+    }
+    if (timer) return;
+    timer = setTimeout(() => {
+      timer = undefined;
+      report(latest);
+    }, PROGRESS_WINDOW_MS);
+  };
+  const close = () => {
+    closed = true;
+  };
+  return { report, close };
+}
+
+async function main(): Promise<void> {
+  const loading = load();
+  const run = async ({ queue, item }: Extract<ToChild, { gq: 'run' }>) => {
+    controller = new AbortController();
+    const { signal } = controller;
+    const { report, close } = progressReporter();
+    const { handlers, middleware } = await loading;
+    await send({ gq: 'started' });
+    try {
+      const job = new RunningJob(queue, item, { signal, report });
+      const call = () => wrap(middleware, job, () => handlers.run({ job }));
+      void send({ gq: 'returned', completion: completionOf(await new AsyncResource('gq.job').runInAsyncScope(call)) });
+    } catch (error) {
+      void send({ gq: 'threw', error: pack(error) });
+    }
+    close();
+  };
+  inbox.on('message', (message: ToChild) => {
+    if (message.gq === 'run') void run(message);
+    else if (message.gq === 'abort') controller.abort(unpack(message.reason));
+    else process.exit(0);
+  });
+  await send({ gq: 'ready', types: (await loading).handlers.types });
+}
+
+Object.assign(globalThis, { [IN_CHILD]: true });
+if (!parentPort) endWithParent(Number(parentPid));
+process.on('uncaughtExceptionMonitor', (error) => void send({ gq: 'crashing', error: pack(error) }));
+main().catch(async (error) => {
+  await send({ gq: 'crashing', error: pack(error) });
+  process.exit(1);
+});

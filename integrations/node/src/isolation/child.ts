@@ -1,0 +1,128 @@
+import type { Completion } from '../codec.js';
+import type { Logger } from '../logger.js';
+import { type Attempt, GRACE_MS } from '../worker/attempt.js';
+import { pack, unpack } from './packed-error.js';
+import type { FromChild } from './protocol.js';
+import { type Spawned, spawnProcess, spawnThread } from './spawn.js';
+
+export interface ChildSettings {
+  /** A URL. */
+  module: string;
+  isolation: 'process' | 'thread';
+  logger: Logger;
+}
+
+interface Call {
+  attempt: Attempt;
+  resolve(completion: Completion | undefined): void;
+  reject(error: unknown): void;
+}
+
+/** The worker's side of a process or thread that runs one job at a time. */
+export class Child {
+  /** Resolves once it has ended, with the reason. */
+  readonly ended: Promise<Error>;
+  /** Whether it has loaded its handlers, and has neither ended nor been told to. */
+  usable = false;
+  /** Whether it has started a job. */
+  used = false;
+  readonly #settings: ChildSettings;
+  readonly #onReady: (types: readonly string[]) => void;
+  readonly #spawned: Spawned;
+  #call: Call | undefined;
+  #crash: Error | undefined;
+  #killer: NodeJS.Timeout | undefined;
+
+  constructor(settings: ChildSettings, onReady: (types: readonly string[]) => void) {
+    this.#settings = settings;
+    this.#onReady = onReady;
+    let resolve = (_: Error) => {};
+    this.ended = new Promise((settle) => {
+      resolve = settle;
+    });
+    this.#spawned = (settings.isolation === 'thread' ? spawnThread : spawnProcess)(settings.module, {
+      message: (message) => this.#receive(message),
+      ended: (description) => resolve(this.#end(description)),
+    });
+  }
+
+  get busy(): boolean {
+    return this.#call !== undefined;
+  }
+
+  /** Whether it was told to end. */
+  get dismissed(): boolean {
+    return this.#killer !== undefined;
+  }
+
+  /** Resolves with undefined if the child died before it started the job. After an abort, it settles once the child has ended. */
+  run(attempt: Attempt): Promise<Completion | undefined> {
+    const { lease, signal } = attempt;
+    const abort = () => {
+      if (attempt.waitingSince === undefined) this.#spawned.send({ gq: 'abort', reason: pack(signal.reason) });
+      else this.#spawned.kill(); // the job is being released, so it must not start after all
+      this.#dismiss();
+    };
+    signal.addEventListener('abort', abort);
+    this.#spawned.send({ gq: 'run', queue: lease.endpoint.name, item: lease.item });
+    return new Promise<Completion | undefined>((resolve, reject) => {
+      this.#call = { attempt, resolve, reject };
+    }).finally(() => signal.removeEventListener('abort', abort));
+  }
+
+  /** Lets it exit, so that it flushes its output, and kills it if it does not. */
+  stop(): void {
+    this.#spawned.send({ gq: 'exit' });
+    this.#dismiss();
+  }
+
+  #dismiss(): void {
+    this.usable = false;
+    this.#killer ??= setTimeout(() => this.#spawned.kill(), GRACE_MS);
+  }
+
+  #receive(message: FromChild): void {
+    const call = this.#call;
+    switch (message?.gq) {
+      case 'ready':
+        this.usable = !this.dismissed;
+        this.#onReady(message.types);
+        break;
+      case 'log':
+        this.#settings.logger.warn(message.message);
+        break;
+      case 'started':
+        this.used = true;
+        if (call) call.attempt.waitingSince = undefined;
+        break;
+      case 'progress':
+        call?.attempt.report(message.progress);
+        break;
+      case 'crashing':
+        this.#crash = unpack(message.error);
+        break;
+      case 'returned':
+      case 'threw':
+        // A handler that obeys its signal may still have left work behind.
+        if (this.dismissed) {
+          this.stop();
+          return;
+        }
+        this.#call = undefined;
+        if (message.gq === 'returned') call?.resolve(message.completion);
+        else call?.reject(unpack(message.error));
+    }
+  }
+
+  #end(description: string): Error {
+    this.usable = false;
+    clearTimeout(this.#killer);
+    const error = new Error(`The ${this.#settings.isolation} of the handlers ${description}.`, { cause: this.#crash });
+    error.stack = String(error); // the frames would be this package's, not the handler's
+    const call = this.#call;
+    if (call?.attempt.signal.aborted) call.reject(call.attempt.signal.reason);
+    else if (call?.attempt.waitingSince !== undefined) call.resolve(undefined);
+    else call?.reject(error);
+    return error;
+  }
+}

@@ -1,0 +1,1 @@
+export = { double: ({ payload }: { payload: number }) => 2 * payload };
