@@ -1,6 +1,7 @@
 import { checkName } from './checks.js';
 import { GqError, hasCode } from './errors.js';
 import type { Instrumentation } from './instrumentation.js';
+import { Keeper } from './keeper/keeper.js';
 import { Limiter } from './limiter.js';
 import type { Logger } from './logger.js';
 import type { Settings } from './settings.js';
@@ -66,6 +67,12 @@ export class Endpoint {
       yield* page.items;
       after = page.next;
     } while (after !== undefined);
+  }
+
+  /** Returns undefined if the queue's leases cannot expire. */
+  newKeeper(): Keeper | undefined {
+    const route = this.#transport.route?.bind(this.#transport);
+    return route && new Keeper(this.path, route, this.logger);
   }
 
   close(): Promise<void> {

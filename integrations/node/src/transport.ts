@@ -23,12 +23,27 @@ export interface Request {
 export interface Sender {
   send<Response>(request: Request): Promise<Response>;
   close(): Promise<void>;
+  /** Absent if no other thread can reach the queue. */
+  route?(): Route;
+}
+
+/** What another thread needs to send requests as a transport would now. */
+export interface Route {
+  urls: string[];
+  token: string | undefined;
+  tls: Connection['tls'];
 }
 
 /** A broker waits up to 5 s for an election before it responds. */
 export const RESPONSE_MS = 8_000;
 const CONNECT_MS = 3_000;
 const BACKOFF_MS_MAX = 1_000;
+const LATE_MS = 250;
+
+/** A renewal must leave a hung broker in time to reach another one. */
+export function renewalTimeoutMs(leaseMs: number): number {
+  return Math.min(RESPONSE_MS, Math.max(1_000, leaseMs / 4));
+}
 
 const NOT_SENT = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT)$/;
 const TLS_FAILURE = /CERT|^ERR_SSL_|^ERR_OSSL_|^UNABLE_TO_/;
@@ -44,6 +59,19 @@ export class Transport implements Sender {
   constructor(settings: Connection) {
     this.#settings = settings;
     this.#agent = new Agent({ connect: { ...settings.tls, timeout: CONNECT_MS }, keepAliveTimeout: 30_000 });
+  }
+
+  static along({ urls, token, tls }: Route): Transport {
+    return new Transport({ urls: urls.map((url) => new URL(url)), token, tls, retryForMs: 0 });
+  }
+
+  route(): Route {
+    const { urls, token, tls } = this.#settings;
+    return {
+      urls: [...urls.slice(this.#current), ...urls.slice(0, this.#current)].map(String),
+      token: typeof token === 'object' ? token.latest : token,
+      tls,
+    };
   }
 
   /** Tries every broker at least once, however short the retry period is. */
@@ -162,7 +190,13 @@ async function within<Value>(request: Request, step: (signal: AbortSignal) => Pr
   const timeoutMs = request.timeoutMs ?? RESPONSE_MS;
   const controller = new AbortController();
   const abort = () => controller.abort(request.signal?.reason);
-  const timer = setTimeout(() => controller.abort(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
+  const dueAt = performance.now() + timeoutMs;
+  const expire = () => controller.abort(new Error(`no response within ${timeoutMs} ms`));
+  let timer = setTimeout(() => {
+    // After a blocked event loop, timers run before the sockets are read, and the response may have arrived long ago.
+    if (performance.now() - dueAt > LATE_MS) timer = setTimeout(expire, LATE_MS);
+    else expire();
+  }, timeoutMs);
   request.signal?.addEventListener('abort', abort);
   const aborted = new Promise<never>((_, reject) => {
     controller.signal.addEventListener('abort', () => reject(controller.signal.reason));

@@ -395,9 +395,32 @@ describe('a worker', { concurrency: 4 }, () => {
     await eventually(async () => Number((await later.status())?.dueAt) > Date.now() + 3_600_000);
   });
 
-  slow('names the blocked event loop when a lease expires', async (t) => {
+  test('keeps the leases of a blocked event loop, and releases the jobs that wait behind it', async (t) => {
+    const queue = await newQueue(t, { lease_ms: 3_000, max_attempts: 1 });
+    // The short jobs make the worker prefetch, and some of their outcomes are unsent when the block starts.
+    const jobs = await queue.enqueueMany(
+      range(100).map((n) =>
+        n === 50 ? { type: 'blockUntilFile', payload: queue.name } : { type: 'block', payload: 0 },
+      ),
+    );
+    const worker = spawnWorker(URL, queue.name);
+    t.after(() => worker.kill());
+    await worker.printed('started');
+    // The lease of this job begins later and is longer, so its expiry shows that the others would have expired too.
+    const clock = await newQueue(t, { lease_ms: 4_000 });
+    await clock.enqueue('a');
+    await leaseAndCrash(clock.name);
+    await eventually(async () => (await clock.counts()).in_flight === 0 && (await queue.counts()).pending === 49);
+    assert.equal((await jobs[50]?.status())?.state, 'in_flight');
+    writeFileSync(queue.name, '');
+    await eventually(async () => (await queue.counts()).completed === 100);
+    const held = (await collect(queue.list({ order: 'oldest' }))).slice(0, 51);
+    assert.deepEqual([held.map(({ attempts }) => attempts), worker.stderr], [Array(51).fill(1), '']);
+  });
+
+  slow('lets the lease of a blocking handler expire after its timeout, and names the cause', async (t) => {
     const queue = await newQueue(t, { lease_ms: 1_000 });
-    await queue.enqueue('block', 3_000, { maxAttempts: 1 });
+    await queue.enqueue('block', 4_000, { maxAttempts: 1, timeoutMs: 500 });
     const worker = spawnWorker(URL, queue.name);
     t.after(() => worker.kill());
     await worker.printed(`alter-queue ${queue.name} --lease`);

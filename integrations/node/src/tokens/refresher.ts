@@ -33,6 +33,10 @@ export class TokenRefresher {
     this.#intervalMsMax = intervalMsMax;
   }
 
+  get latest(): string {
+    return this.#token;
+  }
+
   /** Waits only at first use, and after a broker has rejected the token. */
   async get(): Promise<string> {
     if (!this.#usable && !this.#failure) this.#demand();

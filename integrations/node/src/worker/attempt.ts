@@ -30,6 +30,7 @@ export class Attempt implements JobControl {
     this.job = new RunningJob(lease.endpoint.name, lease.item, this);
     this.startedAt = now;
     this.timeoutMs = lease.item.timeout_ms ?? defaultTimeoutMs;
+    if (this.timeoutMs > 0) lease.timesOutAt(now + this.timeoutMs);
   }
 
   get signal(): AbortSignal {

@@ -1,4 +1,5 @@
 import type { Endpoint } from '../endpoint.js';
+import type { Keeper } from '../keeper/keeper.js';
 import { Backlog } from './backlog.js';
 import type { Executor } from './executor.js';
 import type { Hooks } from './hooks.js';
@@ -37,6 +38,7 @@ export class Dispatcher {
   readonly done: Promise<void>;
   readonly #concurrency: number;
   readonly #executor: Executor;
+  readonly #keeper: Keeper | undefined;
   readonly #backlog = new Backlog();
   readonly #pace: Pace;
   readonly #poller: Poller;
@@ -53,6 +55,7 @@ export class Dispatcher {
   constructor(endpoint: Endpoint, executor: Executor, hooks: Hooks, settings: DispatcherSettings) {
     this.#concurrency = settings.concurrency;
     this.#executor = executor;
+    this.#keeper = endpoint.newKeeper();
     this.#pace = new Pace(settings.concurrency, settings.prefetch);
     this.#poller = new Poller(endpoint, () => ({ worker: settings.name, types: executor.types, tags: settings.tags }));
     this.#settler = new Settler(endpoint);
@@ -88,6 +91,7 @@ export class Dispatcher {
 
   #tick(): void {
     const now = performance.now();
+    this.#keeper?.refresh();
     this.#runner.review(now);
     for (const { lease, abortedAt } of this.#runner.running) {
       const reports = lease.progress !== lease.progressSent && now - lease.renewedAt >= PROGRESS_MS;
@@ -108,6 +112,7 @@ export class Dispatcher {
     if (now >= endsAt) this.#runner.releaseAll();
     if (this.#runner.drained(now) && this.#poller.requested === 0 && this.#settler.unsettled === 0) {
       clearInterval(this.#ticker);
+      this.#keeper?.close();
       void this.#executor.close().then(this.#finish);
     }
   }
@@ -141,7 +146,7 @@ export class Dispatcher {
     }
     if (suspect) suspect.started = true;
     else this.#backlog.shift();
-    if (lease.lost) this.#settle(lease, undefined);
+    if (lease.lost || !lease.hold()) this.#settle(lease, undefined);
     else void this.#runner.run(lease, now);
     return true;
   }
@@ -181,17 +186,26 @@ export class Dispatcher {
 
   #receive(leases: Lease[]): void {
     if (leases.length === 0) this.#pace.reset();
+    else this.#share(leases);
     for (const lease of leases) {
       this.#tickAtLeastEvery(lease.item.lease_ms / 10);
       if (this.#drainEndsAt !== undefined) this.#settle(lease, { release: {} });
       else if (this.#runner.stillRuns(lease)) this.#settle(lease, { release: { delay_ms: HOLD_MS } });
       else if (lease.item.isolation === 'none') this.#backlog.add(lease);
       else if (this.#suspect) this.#settle(lease, { release: { delay_ms: HOLD_MS } });
-      else this.#suspect = { lease, started: false };
+      else if (lease.hold()) this.#suspect = { lease, started: false };
     }
     // A crash would make suspects of the prefetched jobs.
     if (this.#exclusive()) this.#releaseBacklog(Infinity);
     this.#advance();
+  }
+
+  #share(leases: Lease[]): void {
+    const shared = this.#keeper?.watch(
+      leases.map(({ item }) => item),
+      Number(leases[0]?.renewedAt),
+    );
+    if (shared) for (const [index, lease] of leases.entries()) lease.share(shared, index);
   }
 
   #renew(lease: Lease): void {
@@ -214,7 +228,9 @@ export class Dispatcher {
   }
 
   #settle(lease: Lease, settlement: Settlement | undefined): void {
-    void (settlement ? this.#settler.settle(lease, settlement) : Promise.resolve()).then(() => {
+    lease.finished();
+    void (settlement && lease.hold() ? this.#settler.settle(lease, settlement) : Promise.resolve()).then(() => {
+      lease.end();
       if (this.#suspect?.lease === lease) this.#suspect = undefined;
       this.#advance();
     });

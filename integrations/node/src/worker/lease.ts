@@ -1,4 +1,6 @@
 import type { Endpoint } from '../endpoint.js';
+import { CLOCK_OFFSET } from '../keeper/keeper.js';
+import type { SharedLeases } from '../keeper/shared-leases.js';
 import type * as wire from '../wire.js';
 import { jobIdOf } from './running-job.js';
 
@@ -15,6 +17,8 @@ export class Lease {
   lost = false;
   progress: string | undefined;
   progressSent: string | undefined;
+  #shared: SharedLeases | undefined;
+  #index = 0;
 
   constructor(endpoint: Endpoint, item: wire.Lease, requestedAt: number, now: number) {
     this.endpoint = endpoint;
@@ -38,6 +42,37 @@ export class Lease {
     let size = (key?.data.length ?? 0) + (value?.data.length ?? 0);
     for (const header of headers) size += header.value?.data.length ?? 0;
     return size;
+  }
+
+  /** Names the place in which the keeper follows this lease. */
+  share(shared: SharedLeases, index: number): void {
+    this.#shared = shared;
+    this.#index = index;
+  }
+
+  /** Keeps the keeper from releasing the job. Returns false if it already has. */
+  hold(): boolean {
+    return this.#shared?.hold(this.#index) ?? true;
+  }
+
+  renewed(requestedAt: number): void {
+    this.renewedAt = requestedAt;
+    this.confirmedAt = performance.now();
+    if (this.#shared) this.#shared.renewedAt[this.#index] = requestedAt + CLOCK_OFFSET;
+  }
+
+  /** Tells the keeper when to stop renewing for a running attempt. */
+  timesOutAt(time: number): void {
+    if (this.#shared) this.#shared.timeoutAt[this.#index] = time + CLOCK_OFFSET;
+  }
+
+  /** Tells the keeper that only the settlement is outstanding, which no timeout limits. */
+  finished(): void {
+    if (this.#shared) this.#shared.timeoutAt[this.#index] = 0;
+  }
+
+  end(): void {
+    this.#shared?.end(this.#index);
   }
 
   /** The share of the lease's duration that may have passed. */

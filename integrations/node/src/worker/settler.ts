@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Batcher } from '../batcher.js';
 import type { Endpoint } from '../endpoint.js';
 import { GqError, hasCode, messageOf } from '../errors.js';
-import { errorOf, RESPONSE_MS } from '../transport.js';
+import { errorOf, RESPONSE_MS, renewalTimeoutMs } from '../transport.js';
 import type * as wire from '../wire.js';
 import type { Lease } from './lease.js';
 
@@ -29,11 +29,7 @@ export class Settler {
   constructor(endpoint: Endpoint) {
     this.#endpoint = endpoint;
     this.#outcomes = new Batcher((body) => this.#send(body, RESPONSE_MS), 2);
-    // A renewal must leave a hung broker in time to reach another one.
-    this.#renewals = new Batcher(
-      (body) => this.#send(body, Math.min(RESPONSE_MS, Math.max(1_000, this.#leaseMs >> 2))),
-      2,
-    );
+    this.#renewals = new Batcher((body) => this.#send(body, renewalTimeoutMs(this.#leaseMs)), 2);
   }
 
   /** Whether so many outcomes are unconfirmed that no further job should start. */
@@ -78,8 +74,7 @@ export class Settler {
       // The duration is explicit, because the queue's may have been shortened since the lease began.
       const { error } = await this.#renewals.add({ lease: item.lease, extend: { lease_ms: item.lease_ms, progress } });
       if (error) throw errorOf(error);
-      lease.renewedAt = requestedAt;
-      lease.confirmedAt = performance.now();
+      lease.renewed(requestedAt);
       lease.progressSent = progress;
     } catch (error) {
       lease.lost = hasCode(error, 'LEASE_LOST');
@@ -101,7 +96,7 @@ function isTransient(error: unknown): error is GqError {
 
 function blockedAdvice(queue: string): string {
   return (
-    'The lease was not renewed in time. If a handler blocks the event loop, move its work to a worker thread, ' +
+    'The lease was not renewed in time. If a handler blocks the event loop, run it from a module, ' +
     `or lengthen the lease with: gq-admin alter-queue ${queue} --lease DURATION`
   );
 }

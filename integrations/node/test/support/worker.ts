@@ -28,6 +28,10 @@ const worker = new Queue(process.argv[2]).work(
     block({ payload }) {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, payload);
     },
+    blockUntilFile({ id, payload }) {
+      console.log(`started ${id}`);
+      while (!existsSync(payload)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    },
     crash() {
       process.kill(process.pid, 'SIGKILL');
     },

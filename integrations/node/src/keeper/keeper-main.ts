@@ -1,0 +1,116 @@
+// The thread that looks after leases which their worker has neglected, as it does while a handler blocks its event loop.
+// It sends no request as long as the worker renews and releases in time.
+
+import { parentPort } from 'node:worker_threads';
+import type { Route, Transport } from '../transport.js';
+import type * as wire from '../wire.js';
+import type { KeeperMessage } from './keeper.js';
+import { SharedLeases, sharedNow } from './shared-leases.js';
+
+interface Watched {
+  leases: string[];
+  leaseMs: number;
+  receivedAt: number;
+  shared: SharedLeases;
+  /** When this thread last renewed each lease. */
+  renewedAt: number[];
+}
+
+const TICK_MS = 100;
+/** Longer than a worker lets a job wait for a slot. */
+const HOLD_MS = 2_000;
+/** An endless loop must not hold jobs for ever. */
+const NEGLECT_MS_MAX = 600_000;
+const ITEMS_MAX = 1_000;
+
+/** The leases of one queue's worker. */
+class Ward {
+  watched: Watched[] = [];
+  #target: { route: Route; path: string } | undefined;
+  #transport: Transport | undefined;
+  #releases: object[] = [];
+  #sending = false;
+
+  direct(route: Route, path: string): void {
+    this.close();
+    this.#target = { route, path };
+  }
+
+  close(): void {
+    void this.#transport?.close();
+    this.#transport = undefined;
+  }
+
+  async review(): Promise<void> {
+    this.watched = this.watched.filter(({ leases, shared }) => leases.some((_, index) => !shared.ended(index)));
+    if (this.#sending) return;
+    const now = sharedNow();
+    const due = this.watched.flatMap((watched) => this.#due(watched, now)).slice(0, ITEMS_MAX);
+    const releases = this.#releases.slice(0, ITEMS_MAX - due.length);
+    if (due.length + releases.length === 0) return;
+    const renewals = due.map(([{ leases, leaseMs }, index]) => ({
+      lease: leases[index],
+      extend: { lease_ms: leaseMs },
+    }));
+    this.#sending = true;
+    try {
+      const { items } = await this.#send([...renewals, ...releases], due[0]?.[0].leaseMs ?? Infinity);
+      const done = (position: number) => !items[position]?.error?.retriable;
+      due.forEach(([{ renewedAt }, index], position) => {
+        if (done(position)) renewedAt[index] = now;
+      });
+      this.#releases = this.#releases.filter((_, index) => index >= releases.length || !done(due.length + index));
+    } catch {
+      // The next tick tries again, and the worker reports a lease that is lost.
+    }
+    this.#sending = false;
+  }
+
+  /** Returns the leases to renew, and takes those that have waited too long for their release. */
+  #due(watched: Watched, now: number): [Watched, number][] {
+    const { leases, leaseMs, receivedAt, shared, renewedAt } = watched;
+    const due: [Watched, number][] = [];
+    leases.forEach((lease, index) => {
+      if (now - receivedAt >= HOLD_MS && shared.takeWaiting(index)) this.#releases.push({ lease, release: {} });
+      const byWorker = Number(shared.renewedAt[index]);
+      if (shared.ended(index) || now >= (shared.timeoutAt[index] || byWorker + NEGLECT_MS_MAX)) return;
+      // The worker renews after a third of the lease.
+      if (now - Math.max(byWorker, renewedAt[index] ?? 0) >= leaseMs / 2) due.push([watched, index]);
+    });
+    return due;
+  }
+
+  async #send(items: object[], leaseMs: number): Promise<wire.Page<wire.SettlementOutcome>> {
+    if (!this.#target) throw new Error('The route precedes the first lease.');
+    const { route, path } = this.#target;
+    // Most of these threads never send a request, and the HTTP client would double their memory.
+    const { Transport, renewalTimeoutMs }: typeof import('../transport.js') = require('../transport.js');
+    this.#transport ??= Transport.along(route);
+    const body = JSON.stringify({ items });
+    return this.#transport.send({
+      method: 'POST',
+      path: `${path}/settlements`,
+      body,
+      timeoutMs: renewalTimeoutMs(leaseMs),
+    });
+  }
+}
+
+const wards = new Map<number, Ward>();
+
+parentPort?.on('message', (message: KeeperMessage) => {
+  const ward = wards.get(message.keeper) ?? new Ward();
+  wards.set(message.keeper, ward);
+  if ('leases' in message) {
+    ward.watched.push({ ...message, shared: new SharedLeases(message.leases.length, message.buffer), renewedAt: [] });
+  } else if (message.route) {
+    ward.direct(message.route, message.path);
+  } else {
+    ward.close();
+    wards.delete(message.keeper);
+  }
+});
+
+setInterval(() => {
+  for (const ward of wards.values()) void ward.review();
+}, TICK_MS);
