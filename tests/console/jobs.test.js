@@ -49,6 +49,8 @@ essential('a job is enqueued with a delay, run now and cancelled', async () => {
   await click('Enqueue job');
   await submit('Enqueue in emails', { ID: 'manual-1', Payload: EXACT_JSON, 'Delay in seconds': '3600' });
   await see('9007199254740993');
+  const stored = await api('get', '/queues/{queue}/jobs/{job}', { queue: 'emails', job: 'manual-1' });
+  assert.equal(stored.payload_format, 'json');
   await click('Run now');
   await submit('Run job manual-1');
   await see('Waiting for a worker');
@@ -147,7 +149,7 @@ scenario('the form and its command line store the same job', async () => {
     assert.equal(record?.value?.data, '/wA=');
     assert.deepEqual(
       record.headers.map(({ value }) => value?.data),
-      ['full', '30000', 'eu,gpu', 'true', '2', 'a=b', MARKUP],
+      ['full', '30000', 'eu,gpu', 'true', '2', 'a=b', 'bytes', MARKUP],
     );
   }
 });
@@ -163,4 +165,25 @@ scenario('a job without an id is enqueued for a local time', async () => {
     items.map(({ due_ms }) => due_ms),
     [Date.parse(`${tomorrow}T21:00+09:00`)],
   );
+});
+
+scenario('jobs that match no worker are named until a worker accepts them', async () => {
+  const queue = 'unmatched';
+  await api('put', '/queues/{queue}', { queue }, { jobs: true, partitions: 1 });
+  for (const id of ['a', 'b'])
+    await api('post', '/queues/{queue}/jobs', { queue }, { id, type: MARKUP, tags: ['gpu'], timeout_ms: 90_000 });
+  const summary = `2 jobs of type '${MARKUP}' with the tag gpu match no worker.`;
+  for (const screen of ['queues/unmatched', 'jobs/unmatched', 'jobs/unmatched/a']) {
+    await open(screen);
+    await see(summary);
+  }
+  await see('90s');
+
+  await api('post', '/queues/{queue}/leases', { queue }, { worker: 'w', tags: ['gpu'], wait_ms: 30_000 });
+  await open('jobs/unmatched');
+  await page.getByText('no worker').waitFor({ state: 'detached' });
+  await click('Show charts');
+  for (const chart of ['Waiting time', 'Duration']) await page.getByRole('heading', { name: chart }).waitFor();
+  await api('delete', '/queues/{queue}', { queue });
+  await api('delete', '/topics/{topic}', { topic: queue });
 });

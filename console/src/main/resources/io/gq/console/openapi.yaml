@@ -798,6 +798,21 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/WorkerPage"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/unmatched:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: listUnmatchedJobs
+      tags: [Jobs]
+      summary: List pending jobs that match no worker
+      description: >-
+        Grouped by type and tags, the largest group first. The list is empty while it is unknown what one of the workers accepts, as
+        after a change of leader.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/UnmatchedJobsList"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /queues/{queue}/dead-letters:
     parameters:
       - {name: queue, in: path, required: true, schema: {type: string}}
@@ -897,6 +912,7 @@ paths:
       summary: Enqueue a job
       parameters:
         - {name: Idempotency-Key, in: header, schema: {type: string}}
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/NewJob"}}}
       responses:
@@ -937,6 +953,8 @@ paths:
       description: >-
         Nothing is stored if one of the jobs is invalid or too large. After any other error, even 503, some may have
         been stored; the request is safe to retry if every job has an id. Jobs with the same key keep their order.
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/NewJobs"}}}
       responses:
@@ -969,6 +987,8 @@ paths:
         The job runs once every job of the batch has ended. Its id is BATCH@completion, and it can have no id, key,
         delay_ms or run_at_ms of its own. Send the request after the batch's jobs were acknowledged. It is safe to
         retry.
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/NewJob"}}}
       responses:
@@ -1102,6 +1122,8 @@ paths:
       description: >-
         Each item succeeds or fails on its own, unless one is invalid. Repeat an item whose error is retriable or has
         an unknown outcome; if the first request took effect, the repetition succeeds and changes nothing.
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/Settlements"}}}
       responses:
@@ -1131,6 +1153,8 @@ paths:
       operationId: completeLease
       tags: [Workers]
       summary: Acknowledge a job or record
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/Completion"}}}
       responses:
@@ -1278,6 +1302,8 @@ paths:
       operationId: putSchedule
       tags: [Schedules]
       summary: Create or replace a named schedule
+      parameters:
+        - $ref: "#/components/parameters/job_format"
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/NewSchedule"}}}
       responses:
@@ -1935,6 +1961,13 @@ components:
     after: {name: after, in: query, schema: {type: string}, description: The next field of the previous page.}
     q: {name: q, in: query, schema: {type: string}, description: "Text to search for, ignoring case."}
     key: {name: key, in: query, schema: {type: string}, description: Required if several jobs have the id.}
+    job_format:
+      name: Gq-Job-Format
+      in: header
+      schema: {type: string, enum: [text, json]}
+      description: >-
+        What a job's payload or result is if it is a string: text, or with json, the source of a JSON value. The default is text. Without a
+        User-Agent, or with that of aiohttp, the string stays unmarked instead, because the libraries of 0.4.0 send such requests.
     expected_id:
       name: expected_id
       in: query
@@ -2716,8 +2749,8 @@ components:
         id: {type: string, description: "The default is the Idempotency-Key header, or else a random id."}
         type: {type: string}
         key: {type: string}
-        payload: {description: "A string is stored as its text, and any other JSON value exactly as written."}
-        payload_base64: {type: string}
+        payload: {description: "A string is stored as text, unless the header Gq-Job-Format is json. Any other value is stored as JSON, exactly as written."}
+        payload_base64: {type: string, description: Stored as bytes.}
         priority: {type: integer}
         delay_ms: {type: integer, format: int64}
         timeout_ms: {type: integer, format: int64}
@@ -2727,6 +2760,8 @@ components:
         tags: {type: array, items: {type: string}}
         headers: {type: object, additionalProperties: {type: string}, description: "Up to 100, such as traceparent. Names must not start with gq-. A worker finds them in the leased record."}
         batch: {type: string, description: "The batch that counts the job, of up to 230 characters."}
+        backoff_ms: {type: array, items: {type: integer, format: int64}, description: "Up to 20 delays, one after each failure, of which the last one repeats. Overrides the queue's backoff."}
+        ttl_ms: {type: integer, format: int64, description: "The job is dead if an attempt would start later than this after it became due."}
         replace: {type: boolean, description: Replaces a cancelled job with the same key and id.}
     NewJobs:
       type: object
@@ -2762,6 +2797,7 @@ components:
       properties:
         id: {type: string}
         created: {type: boolean, description: False if the queue already knew the key and id.}
+        known_type: {type: string, description: "The type of the job that the queue already knew, if it differs from the requested one. The requested job does not run."}
     Attempt:
       type: object
       required: [ended_ms, worker, text]
@@ -2787,7 +2823,9 @@ components:
         retry_at_ms: {type: integer, format: int64}
         progress: {type: string}
         result: {type: string}
-        result_dropped: {type: boolean, description: "The job completed with a result of more than 64 KB, which was not stored."}
+        result_format: {type: string, enum: [text], description: "The result is text, even if it parses as JSON."}
+        result_dropped: {type: boolean, description: "The job has completed, but its result was not stored."}
+        result_dropped_reason: {type: string}
         enqueued_ms: {type: integer, format: int64, description: "When it entered the queue. It does so again when its delay ends, and when a dead job is retried."}
         started_ms: {type: integer, format: int64, description: When it was last leased to a worker.}
         ended_ms: {type: integer, format: int64}
@@ -2795,7 +2833,14 @@ components:
         after_batch: {type: string, description: "The batch that a completion job still waits for. Its due_ms is then the end of the year 9999."}
         dead_letter: {type: string}
         history: {type: array, items: {$ref: "#/components/schemas/Attempt"}}
-        payload: {$ref: "#/components/schemas/Bytes", description: Absent in lists.}
+        payload: {$ref: "#/components/schemas/Bytes", description: "Absent in lists and once retention has deleted the record, as are the following fields."}
+        payload_format: {type: string, enum: [text, json, bytes], description: Absent if the payload is unmarked.}
+        tags: {type: array, items: {type: string}}
+        headers: {type: object, additionalProperties: {type: string}}
+        timeout_ms: {type: integer, format: int64}
+        max_attempts: {type: integer}
+        backoff_ms: {type: array, items: {type: integer, format: int64}}
+        ttl_ms: {type: integer, format: int64}
     JobPage:
       type: object
       required: [items, unavailable_partitions]
@@ -2803,6 +2848,20 @@ components:
         items: {type: array, items: {$ref: "#/components/schemas/Job"}}
         next: {type: string, description: Pass it as after. Absent on the last page.}
         unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    UnmatchedJobs:
+      type: object
+      required: [type, tags, jobs, at_least, summary]
+      properties:
+        type: {type: string, description: Empty for jobs without one.}
+        tags: {type: array, items: {type: string}}
+        jobs: {type: integer, format: int64}
+        at_least: {type: boolean, description: "Counting is limited, so there may be more."}
+        summary: {type: string}
+    UnmatchedJobsList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/UnmatchedJobs"}}
     LeaseRequest:
       type: object
       required: [worker]
@@ -2834,7 +2893,8 @@ components:
     Completion:
       type: object
       properties:
-        result: {description: "A string is stored as its text, and any other JSON value exactly as written. A result of more than 64 KB completes the job and is dropped."}
+        result: {description: "A string is stored as text, unless the header Gq-Job-Format is json. Any other value is stored exactly as written. A result of more than 64 KB completes the job and is dropped."}
+        result_dropped: {type: string, description: "Instead of a result, the reason why the worker cannot send it."}
     Failure:
       type: object
       required: [cause]
@@ -3156,6 +3216,9 @@ components:
         in_per_s: {type: number}
         out_per_s: {type: number}
         backlog: {type: integer, format: int64}
+        dead_per_s: {type: number, description: "Of a queue, the part of out_per_s that died."}
+        wait_ms: {type: number, description: "Of a queue, the mean time until a record's first delivery. Absent if none was delivered."}
+        duration_ms: {type: number, description: "Of a queue, the mean time from a record's delivery to its acknowledgement. Absent if none was acknowledged."}
     HalfMessage:
       type: object
       required: [group, id, partition, offset, state, prepared_ms, checks, records]

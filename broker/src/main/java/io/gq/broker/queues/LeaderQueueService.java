@@ -17,6 +17,7 @@ import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.UnmatchedJobs;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.QueueService.JobPage;
@@ -25,15 +26,18 @@ import io.gq.core.service.QueueService.NewQueue;
 import io.gq.core.service.QueueService.Worker;
 import io.gq.core.service.WorkStream;
 import io.gq.core.time.Scheduler;
+import io.gq.partition.leader.queue.JobLookup;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.state.queue.Lease;
 import io.gq.partition.tier.NotLocalException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -44,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves queues from the partitions that this broker leads. Thread-safe. */
 final class LeaderQueueService implements QueueService {
+
+    private static final int UNMATCHED_ROWS_MAX = 20_000;
+    private static final int UNMATCHED_GROUPS_MAX = 100;
 
     /** @param reads may wait for disks */
     record Environment(
@@ -230,6 +237,21 @@ final class LeaderQueueService implements QueueService {
     }
 
     @Override
+    public CompletableFuture<List<@Nullable String>> otherTypes(
+            Principal principal, String queue, int partition, List<KnownJob> jobs) {
+        LedQueue led = serving(queue, partition);
+        return NotLocalException.retrying(
+                () -> {
+                    JobLookup lookup = led.reader().jobs();
+                    List<@Nullable String> types = new ArrayList<>();
+                    jobs.forEach(job -> types.add(
+                            lookup.otherType(job.id(), job.key(), job.type()).orElse(null)));
+                    return types;
+                },
+                env.reads());
+    }
+
+    @Override
     public CompletableFuture<BatchTally> batch(Principal principal, String queue, String batch) {
         QueueChecks.feature(env.images(), Feature.JOB_BATCHES, "a batch of jobs");
         QueueChecks.batch(batch);
@@ -277,8 +299,22 @@ final class LeaderQueueService implements QueueService {
             return new WorkerPage(
                     rest.stream().limit(max).toList(),
                     local.stream().map(LedQueue::partition).toList(),
-                    rest.size() > max);
+                    rest.size() > max,
+                    after.isEmpty() ? unmatched(local, rest) : List.of());
         });
+    }
+
+    private static List<UnmatchedJobs> unmatched(List<LedQueue> local, Collection<Worker> workers) {
+        Set<UnmatchedJobs.Abilities> known = workers.stream()
+                .filter(worker -> worker.sinceLastPoll() != null)
+                .map(worker -> new UnmatchedJobs.Abilities(worker.tags(), worker.types()))
+                .collect(Collectors.toSet());
+        List<UnmatchedJobs> found = local.stream()
+                .flatMap(led -> led.reader().unmatched(known, UNMATCHED_ROWS_MAX / local.size()).stream())
+                .toList();
+        return UnmatchedJobs.merge(found, List.of()).stream()
+                .limit(UNMATCHED_GROUPS_MAX)
+                .toList();
     }
 
     @Override

@@ -46,12 +46,13 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         // Routes are matched in order, so those of workers and producers come first.
         new LeasesResource(cluster, new Leases(cluster)).register(routes);
         BulkWriter bulk = new BulkWriter(cluster);
-        new EnqueueResource(cluster, writer, bulk).register(routes);
+        EnqueueResource enqueue = new EnqueueResource(cluster, writer, bulk, new TypeConflicts(cluster));
+        enqueue.register(routes);
         new ConsumersResource(cluster, new Membership(cluster, coordinators), logs, scanner).register(routes);
         new ProduceResource(cluster, bulk).register(routes);
         JobsResource jobs = new JobsResource(cluster, changes);
         jobs.register(routes);
-        new JobBatchesResource(cluster, writer, jobs).register(routes);
+        new JobBatchesResource(cluster, enqueue, jobs).register(routes);
         records.register(routes);
         new SessionResource(cluster).register(routes);
         overview.register(routes);
@@ -69,7 +70,8 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         new TransactionsResource(cluster, coordinators).register(routes);
         queues.register(routes);
         new RoutesResource(cluster).register(routes);
-        new WorkersResource(cluster).register(routes);
+        WorkersResource workers = new WorkersResource(cluster);
+        workers.register(routes);
         new DeadLettersResource(cluster).register(routes);
         new BulkResource(cluster, logs, changes, operations).register(routes);
         new ScheduleLists(cluster).register(routes);
@@ -84,7 +86,7 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         new IssuersResource(cluster).register(routes);
         new LimitsResource(cluster).register(routes);
         new ActivityResource(cluster).register(routes);
-        new DoctorResource(cluster).register(routes);
+        new DoctorResource(cluster, workers).register(routes);
         new MaintenanceResource(cluster, operations).register(routes);
         routes.wrap(
                 new MetadataCheck(

@@ -11,6 +11,7 @@ import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.UnmatchedJobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +142,16 @@ public interface QueueService {
 
     CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query);
 
+    /** A job that was enqueued again. */
+    record KnownJob(String id, String key, String type) {}
+
+    /**
+     * Returns for each job the type under which a partition knows its key and id, or null if that is the same type or the job is gone.
+     * Needs only the permission to enqueue. The future fails with NOT_LEADER unless this broker leads the partition.
+     */
+    CompletableFuture<List<@Nullable String>> otherTypes(
+            Principal principal, String queue, int partition, List<KnownJob> jobs);
+
     /** Counts the jobs of a batch in all partitions, whichever brokers lead them. All counts are zero for an unknown batch. */
     CompletableFuture<BatchTally> batch(Principal principal, String queue, String batch);
 
@@ -162,8 +173,17 @@ public interface QueueService {
             Set<String> tags,
             Set<String> types) {}
 
-    /** @param partitions the partitions that this broker leads */
-    record WorkerPage(List<Worker> workers, List<Integer> partitions, boolean more) {}
+    /**
+     * @param partitions the partitions that this broker leads
+     * @param unmatched on the first page, the jobs in those partitions that no worker of this broker accepts. A busy worker may be
+     *     known only to another broker
+     */
+    record WorkerPage(List<Worker> workers, List<Integer> partitions, boolean more, List<UnmatchedJobs> unmatched) {
+
+        public WorkerPage(List<Worker> workers, List<Integer> partitions, boolean more) {
+            this(workers, partitions, more, List.of());
+        }
+    }
 
     /** The workers whose names sort after {@code after}, in that order. */
     CompletableFuture<WorkerPage> workers(Principal principal, String queue, String after, int max);
