@@ -47,7 +47,7 @@ export class Batch<Jobs = AnyJobs> {
     type: Type,
     ...[payload, options = {}]: JobArguments<PayloadOf<Jobs, Type>, JobOptions>
   ): Promise<EnqueuedJob<ResultOf<Jobs, Type>>> {
-    const job = encodeJob(type, payload, options, JOB_OPTIONS);
+    const job = encodeJob(type, payload, options, JOB_OPTIONS, this.#endpoint.encoder);
     await Promise.all(this.#pending);
     const path = `${this.#path}/seal`;
     return this.#enqueuer.submit(job, () =>
@@ -60,7 +60,7 @@ export class Batch<Jobs = AnyJobs> {
     const batch = await this.#endpoint.send<wire.Batch>({ method: 'GET', path: this.#path }).catch(ignoreNotFound);
     if (!batch) return undefined;
     const { open, completed, dead, cancelled, completion } = batch;
-    return { open, completed, dead, cancelled, completion: completion && statusOf(completion) };
+    return { open, completed, dead, cancelled, completion: completion && statusOf(completion, this.#endpoint.encoder) };
   }
 
   #member<Job extends object>(job: Job): Job & { batch: string } {

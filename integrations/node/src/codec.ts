@@ -3,89 +3,94 @@
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
 import { invalid } from './checks.js';
-import { messageOf } from './errors.js';
+import type { Encoder } from './encoder.js';
+import { messageOf, PermanentError } from './errors.js';
+import { parse, stringify } from './json.js';
 import type * as wire from './wire.js';
 
-const RESULT_BYTES_MAX = 65_536;
+export const RESULT_BYTES_MAX = 65_536;
 const REASON_LENGTH_MAX = 500;
-
-/** The shortest result that the broker records as dropped. */
-export const DROPPED_RESULT = ' '.repeat(RESULT_BYTES_MAX + 1);
-
-export function encodePayload(value: unknown): { payload?: string; payload_base64?: string } {
-  if (value instanceof ArrayBuffer) return encodePayload(new Uint8Array(value));
-  return value instanceof Uint8Array
-    ? { payload_base64: bufferOf(value).toString('base64') }
-    : { payload: toJson('payload', value) };
-}
+const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** A result as the broker stores it, or the reason why it cannot. */
 export type Completion = { result?: string } | { result_dropped: string };
 
-export function completionOf(value: unknown): Completion {
+export function encodePayload(value: unknown, encoder?: Encoder): { payload?: string; payload_base64?: string } {
+  const bytes = bytesOf(value);
+  return bytes ? { payload_base64: bytes.toString('base64') } : { payload: toJson('payload', value, encoder) };
+}
+
+export function completionOf(value: unknown, encoder?: Encoder): Completion {
   try {
-    return { result: encodeResult(value) };
+    const bytes = bytesOf(value);
+    if (bytes && !isUtf8(bytes)) throw invalid('result', value, 'bytes that are valid UTF-8');
+    const result = bytes ? bytes.toString() : toJson('result', value, encoder);
+    const size = result === undefined ? 0 : Buffer.byteLength(result);
+    if (size > RESULT_BYTES_MAX) throw new RangeError(`result: ${size} bytes (expected: <= ${RESULT_BYTES_MAX})`);
+    return { result };
   } catch (error) {
-    return { result_dropped: messageOf(error).slice(0, REASON_LENGTH_MAX).toWellFormed() };
+    return { result_dropped: (messageOf(error) || 'the encoder failed').slice(0, REASON_LENGTH_MAX).toWellFormed() };
   }
 }
 
-function encodeResult(value: unknown): string | undefined {
-  if (value instanceof ArrayBuffer) return encodeResult(new Uint8Array(value));
-  if (value instanceof Uint8Array && !isUtf8(value)) throw new TypeError('A binary result must be valid UTF-8.');
-  const text = value instanceof Uint8Array ? bufferOf(value).toString() : toJson('result', value);
-  const bytes = text === undefined ? 0 : Buffer.byteLength(text);
-  if (bytes > RESULT_BYTES_MAX) throw new RangeError(`result: ${bytes} bytes (expected: <= ${RESULT_BYTES_MAX})`);
-  return text;
-}
-
-export function decodeText(text: string | undefined): unknown {
+/** Reads text without a mark, which is JSON if it can be. */
+export function decodeText(text: string | undefined, encoder?: Encoder): unknown {
   if (!text) return undefined;
+  let value: unknown;
   try {
-    return JSON.parse(text);
+    value = parse(text);
   } catch {
     return text;
   }
+  return encoder ? encoder.parse(text) : value;
 }
 
-export function decode(bytes: wire.Bytes | undefined): unknown {
-  return bytes?.encoding === 'base64' ? rawBytes(bytes) : decodeText(bytes?.data);
+/** @param format the job's mark, of which an unknown one counts as none */
+export function decode(bytes: wire.Bytes | undefined, format: string | undefined, encoder?: Encoder): unknown {
+  if (format === 'bytes') return rawBytes(bytes);
+  if (format !== 'text' && format !== 'json') {
+    return bytes?.encoding === 'base64' ? rawBytes(bytes) : decodeText(bytes?.data, encoder);
+  }
+  try {
+    const text = bytes?.encoding === 'base64' ? UTF8.decode(rawBytes(bytes)) : (bytes?.data ?? '');
+    if (format === 'text') return text;
+    return text ? (encoder ?? { parse }).parse(text) : undefined;
+  } catch (cause) {
+    throw new PermanentError(`The payload is marked as ${format}, but cannot be decoded: ${messageOf(cause)}`);
+  }
+}
+
+/** Makes a property that could not be decoded throw, so that the rest of its object stays usable. */
+export function failWhenRead(target: object, name: string, error: unknown): void {
+  Object.defineProperty(target, name, {
+    enumerable: false,
+    get() {
+      throw error;
+    },
+  });
 }
 
 export function rawBytes(bytes: wire.Bytes | undefined): Buffer {
   return Buffer.from(bytes?.data ?? '', bytes?.encoding);
 }
 
-function toJson(name: string, value: unknown): string | undefined {
+function toJson(name: string, value: unknown, encoder: Encoder | undefined): string | undefined {
   if (value === undefined || value === null) return undefined;
-  const text: string | undefined = JSON.stringify(value);
-  const lost = text === undefined ? { path: '', value } : findLost(value);
-  if (lost) throw invalid(name + lost.path, lost.value, 'a value that JSON can represent');
+  if (!encoder) return stringify(name, value);
+  // An encoder need not know that JSON.stringify turns a forgotten await into an empty object.
+  if (types.isPromise(value)) throw invalid(name, value, 'a value that has been awaited');
+  const text = encoder.stringify(value);
+  try {
+    JSON.parse(typeof text === 'string' ? text : '');
+  } catch {
+    throw invalid(`the encoder's text for the ${name}`, text, 'JSON');
+  }
   return text;
 }
 
-/** Finds what JSON.stringify turns into null or an empty object. The value has no cycle, because that has accepted it. */
-function findLost(value: unknown, converts = true): { path: string; value: unknown } | undefined {
-  if (typeof value === 'number') return Number.isFinite(value) ? undefined : { path: '', value };
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return undefined;
-  if (types.isDate(value)) return Number.isNaN(value.getTime()) ? { path: '', value } : undefined;
-  if (converts && 'toJSON' in value && typeof value.toJSON === 'function') return findLost(value.toJSON(), false);
-  const array = Array.isArray(value);
-  if (!array && Object.getPrototypeOf(value) !== Object.prototype && isOpaque(value)) return { path: '', value };
-  for (const key of array ? value.keys() : Object.keys(value)) {
-    const lost = findLost((value as Record<string, unknown>)[key]);
-    if (lost) return { path: (array ? `[${key}]` : `.${key}`) + lost.path, value: lost.value };
-  }
-  return undefined;
-}
-
-/** Built-in types such as Map, Promise and URLSearchParams have a tag, and keep their contents outside their properties. */
-function isOpaque(value: object): boolean {
-  if (types.isNativeError(value)) return true;
-  const tagged = Object.prototype.toString.call(value) !== '[object Object]';
-  return tagged && !types.isBoxedPrimitive(value) && !types.isTypedArray(value) && Object.keys(value).length === 0;
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+/** These tests also recognize a value of another realm, such as a test runner's sandbox. */
+function bytesOf(value: unknown): Buffer | undefined {
+  if (typeof value !== 'object') return undefined;
+  if (types.isUint8Array(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  return types.isArrayBuffer(value) ? Buffer.from(value) : undefined;
 }

@@ -1,4 +1,5 @@
 import { checkName } from './checks.js';
+import type { Encoder } from './encoder.js';
 import { GqError, hasCode } from './errors.js';
 import type { Instrumentation } from './instrumentation.js';
 import { Keeper } from './keeper/keeper.js';
@@ -19,6 +20,7 @@ export class Endpoint {
   readonly name: string;
   readonly path: string;
   readonly logger: Logger;
+  readonly encoder: Encoder | undefined;
   readonly instrumentation: Instrumentation;
   readonly jobCalls = new Limiter(JOB_REQUESTS_MAX);
   /** Separate, so that long polls delay no other call. */
@@ -33,6 +35,7 @@ export class Endpoint {
     this.name = name;
     this.path = `/queues/${segment('name', name)}`;
     this.logger = settings.logger;
+    this.encoder = settings.encoder;
     this.instrumentation = settings.instrumentation;
     this.#transport = transport;
     this.#creates = settings.create;

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Batcher, ITEMS_MAX } from './batcher.js';
 import type { Endpoint } from './endpoint.js';
 import { EnqueueManyError } from './enqueue-many-error.js';
-import { GqError, messageOf } from './errors.js';
+import { GqError, JobTypeConflictError, messageOf } from './errors.js';
 import { EnqueuedJob } from './job-handle.js';
 import { ENQUEUE_OPTIONS, type EncodedJob, type EnqueueOptions, encodeJob } from './new-job.js';
 import type * as wire from './wire.js';
@@ -21,7 +21,7 @@ export class Enqueuer {
   }
 
   async one<Result>(type: string, payload: unknown, options: EnqueueOptions = {}): Promise<EnqueuedJob<Result>> {
-    const job = encodeJob(type, payload, options, ENQUEUE_OPTIONS);
+    const job = encodeJob(type, payload, options, ENQUEUE_OPTIONS, this.#endpoint.encoder);
     job.id ??= randomUUID(); // before the first attempt, so that a retry cannot store the job twice
     return this.submit(job, () => this.#batcher.add(job));
   }
@@ -29,7 +29,11 @@ export class Enqueuer {
   /** Sends the job inside the queue's instrumentation, which may add headers to it. */
   submit<Result>(job: EncodedJob, send: () => Promise<wire.Enqueued>): Promise<EnqueuedJob<Result>> {
     const { name, instrumentation } = this.#endpoint;
-    const store = () => send().then(({ id, created }) => new EnqueuedJob<Result>(this.#endpoint, id, job.key, created));
+    const store = () =>
+      send().then(({ id, created, known_type }) => {
+        if (known_type !== undefined) throw new JobTypeConflictError(id, job.type, known_type);
+        return new EnqueuedJob<Result>(this.#endpoint, id, job.key, created);
+      });
     if (!instrumentation.enqueue) return store();
     job.headers = { ...job.headers };
     return instrumentation.enqueue({ queue: name, type: job.type, id: job.id, headers: job.headers }, store);

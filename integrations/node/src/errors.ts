@@ -88,6 +88,21 @@ export class JobCancelledError extends Error {
   override name = 'JobCancelledError';
 }
 
+/** The queue already knows a job with this key and id, but of another type. The new job was not enqueued. */
+export class JobTypeConflictError extends Error {
+  override name = 'JobTypeConflictError';
+
+  constructor(
+    readonly id: string,
+    readonly type: string,
+    readonly knownType: string,
+  ) {
+    super(
+      `Job ${id} of type '${type}' was not enqueued, because a job of type '${knownType}' has that id. Use another id.`,
+    );
+  }
+}
+
 /** The awaited job has ended, but its result was not stored. */
 export class ResultDroppedError extends Error {
   override name = 'ResultDroppedError';

@@ -1,9 +1,11 @@
 export { Batch } from './batch.js';
+export type { Encoder } from './encoder.js';
 export { EnqueueManyError } from './enqueue-many-error.js';
 export {
   GqError,
   JobCancelledError,
   JobFailedError,
+  JobTypeConflictError,
   PermanentError,
   ResultDroppedError,
   RetryError,

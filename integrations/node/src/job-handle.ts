@@ -83,7 +83,8 @@ export class JobHandle<Result = unknown> {
     for (;;) {
       const job = await jobWaits.run(() => this.#get(jobWaits.contended ? CONTENDED_WAIT_MS : WAIT_MS, signal), signal);
       if (job.resultDropped || job.state === 'ended') {
-        throw new ResultDroppedError(`Job ${this.id} has ended, but its result was not stored; see its worker's log.`);
+        const reason = job.resultDroppedReason ? `: ${job.resultDroppedReason}` : "; see its worker's log.";
+        throw new ResultDroppedError(`Job ${this.id} has ended, but its result was not stored${reason}`);
       }
       if (job.state === 'completed') return job.result as Result;
       if (job.state === 'cancelled') throw new JobCancelledError(`Job ${this.id} was cancelled.`);
@@ -96,6 +97,7 @@ export class JobHandle<Result = unknown> {
     const timeoutMs = waitMs + RESPONSE_MS;
     return statusOf(
       await this.#endpoint.send<wire.Job>({ method: 'GET', path: this.#path(), query, timeoutMs, signal }),
+      this.#endpoint.encoder,
     );
   }
 

@@ -1,5 +1,6 @@
 import { checkInteger, checkName, checkOptions, invalid, YEAR_MS } from './checks.js';
 import { encodePayload } from './codec.js';
+import type { Encoder } from './encoder.js';
 import type { AnyJobs, JobType, PayloadOf } from './types.js';
 
 /** The options of every job, including a schedule's and a batch's completion job. */
@@ -48,6 +49,7 @@ export function encodeJob(
   payload: unknown,
   options: EnqueueOptions,
   known: readonly (keyof EnqueueOptions)[],
+  encoder: Encoder | undefined,
 ) {
   checkOptions(options, known);
   if (typeof type !== 'string') throw invalid('type', type, 'a string');
@@ -72,7 +74,7 @@ export function encodeJob(
     headers: options.headers,
     batch: options.batch,
     replace: options.replace,
-    ...encodePayload(payload),
+    ...encodePayload(payload, encoder),
   };
 }
 

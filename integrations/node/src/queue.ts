@@ -93,7 +93,8 @@ export class Queue<Jobs = AnyJobs> {
   async *list(options: ListOptions = {}): AsyncGenerator<JobStatus> {
     checkOptions(options, ['state', 'type', 'key', 'batch', 'order']);
     const query = { ...options, order: options.order ?? 'newest' };
-    for await (const job of this.#endpoint.items<wire.Job>(`${this.#endpoint.path}/jobs`, query)) yield statusOf(job);
+    for await (const job of this.#endpoint.items<wire.Job>(`${this.#endpoint.path}/jobs`, query))
+      yield statusOf(job, this.#endpoint.encoder);
   }
 
   /** Counts jobs by state. Completed and cancelled jobs are counted since the queue was created. */

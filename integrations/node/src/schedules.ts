@@ -55,7 +55,7 @@ export class Schedules<Jobs = AnyJobs> {
   async put(name: string, schedule: NewSchedule<Jobs>): Promise<void> {
     const { type, payload, cron, zone, everyMs, skipIfOpen, ...options } = schedule as NewSchedule;
     checkInteger('everyMs', everyMs, 1_000, YEAR_MS);
-    const job = encodeJob(type, payload, options, OPTIONS);
+    const job = encodeJob(type, payload, options, OPTIONS, this.#endpoint.encoder);
     const body = JSON.stringify({ cron, zone, every_ms: everyMs, skip_if_open: skipIfOpen, job });
     await this.#endpoint.sendOrCreate({ method: 'PUT', path: this.#path(name), body });
   }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { checkInteger, checkOptions, invalid, TIMER_MS_MAX } from './checks.js';
+import type { Encoder } from './encoder.js';
 import { messageOf } from './errors.js';
 import type { Instrumentation } from './instrumentation.js';
 import { guarded, type Logger } from './logger.js';
@@ -21,6 +22,8 @@ export interface QueueOptions {
   create?: boolean;
   /** The default writes to standard error. */
   logger?: Logger;
+  /** Converts payloads and results, other than bytes, to JSON text and back. */
+  encoder?: Encoder;
   /** Wraps each enqueue and attempt, such as `tracing()` of `gq-jobs/opentelemetry`. */
   instrumentation?: Instrumentation;
 }
@@ -37,6 +40,7 @@ export interface TlsOptions {
 export interface Settings {
   create: boolean;
   logger: Logger;
+  encoder: Encoder | undefined;
   instrumentation: Instrumentation;
 }
 
@@ -53,10 +57,25 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
 
 /** @internal Applies the defaults. */
 export function settingsOf(options: QueueOptions): Settings {
-  checkOptions(options, ['urls', 'token', 'tokenFile', 'tls', 'retryForMs', 'create', 'logger', 'instrumentation']);
+  checkOptions(options, [
+    'urls',
+    'token',
+    'tokenFile',
+    'tls',
+    'retryForMs',
+    'create',
+    'logger',
+    'encoder',
+    'instrumentation',
+  ]);
+  const { encoder } = options;
+  if (encoder !== undefined && (typeof encoder?.stringify !== 'function' || typeof encoder.parse !== 'function')) {
+    throw invalid('encoder', encoder, 'an object with the functions stringify and parse');
+  }
   return {
     create: options.create ?? true,
     logger: guarded(options.logger),
+    encoder,
     instrumentation: options.instrumentation ?? {},
   };
 }

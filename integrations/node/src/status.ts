@@ -1,4 +1,5 @@
-import { decode, decodeText } from './codec.js';
+import { decode, decodeText, failWhenRead } from './codec.js';
+import type { Encoder } from './encoder.js';
 import type * as wire from './wire.js';
 
 /** `ended` occurs only on a cluster with an unfinished upgrade, which did not keep the job's outcome. */
@@ -18,6 +19,7 @@ export interface JobStatus<Result = unknown> {
   result?: Result;
   /** Whether the result was too large or could not be serialized. */
   resultDropped: boolean;
+  resultDroppedReason?: string;
   enqueuedAt?: Date;
   startedAt?: Date;
   endedAt?: Date;
@@ -52,8 +54,8 @@ export function dateOf(ms: number | undefined): Date | undefined {
 }
 
 /** @internal */
-export function statusOf<Result>(job: wire.Job): JobStatus<Result> {
-  return {
+export function statusOf<Result>(job: wire.Job, encoder: Encoder | undefined): JobStatus<Result> {
+  const status: JobStatus<Result> = {
     id: job.id,
     key: job.key,
     type: job.type,
@@ -61,10 +63,9 @@ export function statusOf<Result>(job: wire.Job): JobStatus<Result> {
     priority: job.priority,
     attempts: job.attempts,
     worker: job.worker,
-    payload: decode(job.payload),
     progress: decodeText(job.progress),
-    result: decodeText(job.result) as Result | undefined,
     resultDropped: job.result_dropped ?? false,
+    resultDroppedReason: job.result_dropped_reason,
     enqueuedAt: dateOf(job.enqueued_ms),
     startedAt: dateOf(job.started_ms),
     endedAt: dateOf(job.ended_ms),
@@ -73,4 +74,15 @@ export function statusOf<Result>(job: wire.Job): JobStatus<Result> {
     afterBatch: job.after_batch,
     history: job.history.map(({ ended_ms, worker, text }) => ({ endedAt: new Date(ended_ms), worker, text })),
   };
+  try {
+    status.payload = decode(job.payload, job.payload_format, encoder);
+  } catch (error) {
+    failWhenRead(status, 'payload', error);
+  }
+  try {
+    status.result = (job.result_format === 'text' ? job.result : decodeText(job.result, encoder)) as Result | undefined;
+  } catch (error) {
+    failWhenRead(status, 'result', error);
+  }
+  return status;
 }

@@ -3,6 +3,7 @@ import { Agent } from 'undici';
 import { GqError, hasCode, messageOf } from './errors.js';
 import type { Connection } from './settings.js';
 import { noToken } from './tokens/source.js';
+import { VERSION } from './version.js';
 import type * as wire from './wire.js';
 
 export interface Request {
@@ -44,6 +45,13 @@ const LATE_MS = 250;
 export function renewalTimeoutMs(leaseMs: number): number {
   return Math.min(RESPONSE_MS, Math.max(1_000, leaseMs / 4));
 }
+
+const HEADERS = {
+  'content-type': 'application/json',
+  'user-agent': `gq-node/${VERSION}`,
+  // Payloads and results are sent as strings that hold JSON source, which brokers of every version store unchanged.
+  'gq-job-format': 'json',
+};
 
 const NOT_SENT = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT)$/;
 const TLS_FAILURE = /CERT|^ERR_SSL_|^ERR_OSSL_|^UNABLE_TO_/;
@@ -160,7 +168,7 @@ export class Transport implements Sender {
       origin: url.origin,
       path: `${url.pathname.replace(/\/$/, '')}/api/v1${request.path}${queryOf(request)}`,
       method: request.method,
-      headers: { 'content-type': 'application/json', authorization },
+      headers: { ...HEADERS, authorization },
       body: request.body,
       signal,
     });

@@ -22,6 +22,7 @@ export interface Page<Item> {
 export interface Enqueued {
   id: string;
   created: boolean;
+  known_type?: string;
 }
 
 export interface Job {
@@ -34,7 +35,9 @@ export interface Job {
   worker?: string;
   progress?: string;
   result?: string;
+  result_format?: 'text';
   result_dropped?: boolean;
+  result_dropped_reason?: string;
   enqueued_ms?: number;
   started_ms?: number;
   ended_ms?: number;
@@ -44,6 +47,7 @@ export interface Job {
   after_batch?: string;
   history: { ended_ms: number; worker: string; text: string }[];
   payload?: Bytes;
+  payload_format?: 'text' | 'json' | 'bytes';
 }
 
 export interface Batch {

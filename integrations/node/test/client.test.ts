@@ -62,6 +62,16 @@ describe('a client', { concurrency: 4 }, () => {
       Number.NaN,
       Infinity,
       new Date('never'),
+      () => 1,
+      Symbol('a'),
+      1n,
+      Uint8Array.of(1),
+      new (class {
+        #cents = 5;
+        get cents() {
+          return this.#cents;
+        }
+      })(),
     ]) {
       await assert.rejects(async () => queue.enqueue('a', { to: [0, value] }), /payload\.to\[1\]: .*JSON can/s);
     }

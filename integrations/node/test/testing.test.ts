@@ -18,7 +18,7 @@ async function observe(queue: Queue): Promise<unknown[]> {
   const batch = queue.batch('all');
   const jobs = await batch.enqueueMany([
     { id: 'echo', type: 'echo', payload: { at: new Date(0) }, key: 'ada', headers: { tenant: 'acme' } },
-    { id: 'bytes', type: 'hex', payload: Buffer.of(0xff), priority: 9 },
+    { id: 'bytes', type: 'hex', payload: Buffer.from('42'), priority: 9 },
     { id: 'flaky', type: 'flaky', payload: 3 },
     { id: 'hopeless', type: 'flaky', payload: 9 },
     { id: 'limited', type: 'flaky', payload: 9, maxAttempts: 2 },
@@ -37,6 +37,7 @@ async function observe(queue: Queue): Promise<unknown[]> {
   await queue.schedules.fire('yearly');
   const seen: unknown[] = [
     (await queue.enqueue('flaky', 1, { id: 'flaky' })).created,
+    await outcome(queue.enqueue('echo', 1, { id: 'flaky' })),
     (await queue.schedules.fire('yearly')).lastSkippedAt instanceof Date,
     (await queue.schedules.pause('yearly')).paused,
     await queue.schedules.get('missing'),

@@ -4,6 +4,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { parentPort } from 'node:worker_threads';
 import { invalid } from '../checks.js';
 import { completionOf } from '../codec.js';
+import type { Encoder } from '../encoder.js';
 import { LocalHandlers } from '../worker/handlers.js';
 import { type Middleware, wrap } from '../worker/hooks.js';
 import { RunningJob } from '../worker/running-job.js';
@@ -25,17 +26,17 @@ function send(message: FromChild): Promise<unknown> {
   );
 }
 
-async function load(): Promise<{ handlers: LocalHandlers; middleware: Middleware[] }> {
+async function load(): Promise<{ handlers: LocalHandlers; middleware: Middleware[]; encoder?: Encoder }> {
   const namespace = await import(moduleUrl);
   // The exports of a CommonJS module arrive as the default export.
   const exported = typeof namespace.default?.default === 'object' ? namespace.default : namespace;
-  const { default: handlers, middleware = [] } = exported;
+  const { default: handlers, middleware = [], encoder } = exported;
   if (typeof handlers !== 'object' || handlers === null) {
     throw invalid('the default export', handlers, 'an object with a function for each job type');
   }
   if (!Array.isArray(middleware)) throw invalid('the export middleware', middleware, 'an array of functions');
   const log = (message: string) => void send({ gq: 'log', message });
-  return { handlers: new LocalHandlers(handlers, { info: log, warn: log }), middleware };
+  return { handlers: new LocalHandlers(handlers, { info: log, warn: log }), middleware, encoder };
 }
 
 /** Sends progress without a timer where it can, because none fires while the handler computes. */
@@ -65,16 +66,18 @@ function progressReporter(): { report(progress: string): void; close(): void } {
 
 async function main(): Promise<void> {
   const loading = load();
-  const run = async ({ queue, item }: Extract<ToChild, { gq: 'run' }>) => {
+  const run = async ({ queue, encodes, item }: Extract<ToChild, { gq: 'run' }>) => {
     controller = new AbortController();
     const { signal } = controller;
     const { report, close } = progressReporter();
-    const { handlers, middleware } = await loading;
+    const { handlers, middleware, ...loaded } = await loading;
+    const encoder = encodes ? loaded.encoder : undefined;
     await send({ gq: 'started' });
     try {
-      const job = new RunningJob(queue, item, { signal, report });
+      const job = new RunningJob({ name: queue, encoder }, item, { signal, report });
       const call = () => wrap(middleware, job, () => handlers.run({ job }));
-      void send({ gq: 'returned', completion: completionOf(await new AsyncResource('gq.job').runInAsyncScope(call)) });
+      const result = await new AsyncResource('gq.job').runInAsyncScope(call);
+      void send({ gq: 'returned', completion: completionOf(result, encoder) });
     } catch (error) {
       void send({ gq: 'threw', error: pack(error) });
     }
@@ -85,7 +88,8 @@ async function main(): Promise<void> {
     else if (message.gq === 'abort') controller.abort(unpack(message.reason));
     else process.exit(0);
   });
-  await send({ gq: 'ready', types: (await loading).handlers.types });
+  const { handlers, encoder } = await loading;
+  await send({ gq: 'ready', types: handlers.types, encodes: encoder !== undefined });
 }
 
 Object.assign(globalThis, { [IN_CHILD]: true });

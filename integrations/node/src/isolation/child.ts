@@ -9,6 +9,8 @@ export interface ChildSettings {
   /** A URL. */
   module: string;
   isolation: 'process' | 'thread';
+  /** Whether a queue has an encoder, which the module must then export too. */
+  encodes: boolean;
   logger: Logger;
 }
 
@@ -64,7 +66,12 @@ export class Child {
       this.#dismiss();
     };
     signal.addEventListener('abort', abort);
-    this.#spawned.send({ gq: 'run', queue: lease.endpoint.name, item: lease.item });
+    this.#spawned.send({
+      gq: 'run',
+      queue: lease.endpoint.name,
+      encodes: lease.endpoint.encoder !== undefined,
+      item: lease.item,
+    });
     return new Promise<Completion | undefined>((resolve, reject) => {
       this.#call = { attempt, resolve, reject };
     }).finally(() => signal.removeEventListener('abort', abort));
@@ -85,6 +92,11 @@ export class Child {
     const call = this.#call;
     switch (message?.gq) {
       case 'ready':
+        if (this.#settings.encodes && !message.encodes) {
+          this.#crash = new TypeError('The queue has an encoder, so the module must export it as encoder.');
+          this.#spawned.send({ gq: 'exit' });
+          return;
+        }
         this.usable = !this.dismissed;
         this.#onReady(message.types);
         break;

@@ -60,7 +60,8 @@ export class Pool implements Executor {
       }
       const completion = await child.run(attempt).finally(() => this.#events.emit('idle'));
       if (!completion) continue;
-      const value = 'result_dropped' in completion ? undefined : decodeText(completion.result);
+      const value =
+        'result_dropped' in completion ? undefined : decodeText(completion.result, attempt.lease.endpoint.encoder);
       attempt.encoded = { value, completion };
       return value;
     }

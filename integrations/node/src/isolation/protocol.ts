@@ -5,10 +5,12 @@ import type * as wire from '../wire.js';
 import type { PackedError } from './packed-error.js';
 
 export type ToChild =
-  { gq: 'run'; queue: string; item: wire.Lease } | { gq: 'abort'; reason: PackedError } | { gq: 'exit' };
+  | { gq: 'run'; queue: string; encodes: boolean; item: wire.Lease }
+  | { gq: 'abort'; reason: PackedError }
+  | { gq: 'exit' };
 
 export type FromChild =
-  | { gq: 'ready'; types: readonly string[] }
+  | { gq: 'ready'; types: readonly string[]; encodes: boolean }
   | { gq: 'log'; message: string }
   | { gq: 'started' }
   | { gq: 'progress'; progress: string }

@@ -1,5 +1,6 @@
 import { checkOptions } from '../checks.js';
 import { decodeText } from '../codec.js';
+import type { Encoder } from '../encoder.js';
 import { JobCancelledError } from '../errors.js';
 import { encodeJob } from '../new-job.js';
 import type { Job } from '../worker/job.js';
@@ -20,6 +21,7 @@ export interface BuildOptions<Payload> {
   headers?: Record<string, string>;
   batch?: string;
   batchResult?: Job['batchResult'];
+  encoder?: Encoder;
 }
 
 export interface TestJob<Payload = unknown> extends Job<Payload> {
@@ -31,13 +33,24 @@ export interface TestJob<Payload = unknown> extends Job<Payload> {
 
 /** Returns a job with which a test can call a handler. Its payload is encoded and decoded like that of a real one. */
 export function buildJob<Payload = undefined>(options: BuildOptions<Payload> = {}): TestJob<Payload> {
-  checkOptions(options, ['payload', 'type', 'id', 'key', 'queue', 'attempt', 'headers', 'batch', 'batchResult']);
-  const { payload, type = 'test', queue = 'jobs', attempt = 1, batchResult, ...rest } = options;
-  const stored = new StoredJob(encodeJob(type, payload, rest, ['id', 'key', 'headers', 'batch']), 0);
+  checkOptions(options, [
+    'payload',
+    'type',
+    'id',
+    'key',
+    'queue',
+    'attempt',
+    'headers',
+    'batch',
+    'batchResult',
+    'encoder',
+  ]);
+  const { payload, type = 'test', queue = 'jobs', attempt = 1, batchResult, encoder, ...rest } = options;
+  const stored = new StoredJob(encodeJob(type, payload, rest, ['id', 'key', 'headers', 'batch'], encoder), 0);
   const controller = new AbortController();
   const reported: unknown[] = [];
   const job = new RunningJob(
-    queue,
+    { name: queue, encoder },
     { ...stored.lease(), attempt, batch_result: batchResult },
     { signal: controller.signal, report: (progress) => reported.push(decodeText(progress)) },
   );

@@ -121,7 +121,7 @@ export class MemoryBroker implements Sender {
   #list({ order, ...filters }: NonNullable<Request['query']>): wire.Page<wire.Job> {
     const names = (['state', 'type', 'key', 'batch'] as const).filter((name) => filters[name] !== undefined);
     const items = this.store.jobs
-      .map((job) => ({ ...job.status(), payload: undefined }))
+      .map((job) => ({ ...job.status(), payload: undefined, payload_format: undefined }))
       .filter((job) => names.every((name) => job[name] === filters[name]));
     return { items: order === 'newest' ? items.reverse() : items };
   }

@@ -45,7 +45,10 @@ export class Store {
     const job = new StoredJob(request, this.#now);
     const identity = JSON.stringify([job.key, job.id]);
     const known = this.#jobs.get(identity);
-    if (known && !(request.replace && known.state === 'cancelled')) return { id: job.id, created: false };
+    if (known && !(request.replace && known.state === 'cancelled')) {
+      const { type } = known.request;
+      return { id: job.id, created: false, known_type: type === request.type ? undefined : type };
+    }
     this.#jobs.set(identity, job);
     if (afterBatch !== undefined) {
       job.afterBatch = afterBatch;

@@ -1,6 +1,4 @@
-import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
-import { DROPPED_RESULT } from '../codec.js';
 import type { EncodedJob } from '../new-job.js';
 import type * as wire from '../wire.js';
 import type { Settlement } from '../worker/settler.js';
@@ -23,7 +21,7 @@ export class StoredJob {
   progress: string | undefined;
   #attempts = 0;
   #worker: string | undefined;
-  #completion: Pick<wire.Job, 'result' | 'result_dropped'> = {};
+  #completion: Pick<wire.Job, 'result' | 'result_dropped' | 'result_dropped_reason'> = {};
   readonly #times: Pick<wire.Job, 'enqueued_ms' | 'started_ms' | 'ended_ms'>;
   readonly #history: wire.Job['history'] = [];
 
@@ -54,8 +52,12 @@ export class StoredJob {
       this.#attempts--;
       this.delay(settlement.release.delay_ms ?? 0, now);
     } else if ('complete' in settlement) {
-      this.#completion = settlement.complete.result === DROPPED_RESULT ? { result_dropped: true } : settlement.complete;
-      this.#record(settlement.complete.result ?? '', now);
+      const { complete } = settlement;
+      this.#completion =
+        'result_dropped' in complete
+          ? { result_dropped: true, result_dropped_reason: complete.result_dropped }
+          : complete;
+      this.#record(this.#completion.result ?? '', now);
       this.end('completed', now);
     } else {
       const { cause, retry = true, delay_ms } = settlement.fail;
@@ -99,7 +101,10 @@ export class StoredJob {
         offset: 0,
         key: text(this.key),
         value: this.#payload(),
-        headers: Object.entries(headers ?? {}).map(([name, value]) => ({ name, value: text(value) })),
+        headers: Object.entries({ ...headers, 'gq-job-format': this.#format() }).map(([name, value]) => ({
+          name,
+          value: text(value),
+        })),
       },
     };
   }
@@ -122,14 +127,19 @@ export class StoredJob {
       after_batch: this.afterBatch,
       history: this.#history,
       payload: this.#payload(),
+      payload_format: this.#format(),
     };
   }
 
   #payload(): wire.Bytes {
     const { payload = '', payload_base64 } = this.request;
-    if (payload_base64 === undefined) return { encoding: 'utf8', data: payload };
-    const bytes = Buffer.from(payload_base64, 'base64');
-    return isUtf8(bytes) ? { encoding: 'utf8', data: bytes.toString() } : { encoding: 'base64', data: payload_base64 };
+    return payload_base64 === undefined
+      ? { encoding: 'utf8', data: payload }
+      : { encoding: 'base64', data: payload_base64 };
+  }
+
+  #format(): 'json' | 'bytes' {
+    return this.request.payload_base64 === undefined ? 'json' : 'bytes';
   }
 
   #backoffMs(): number {

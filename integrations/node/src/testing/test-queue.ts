@@ -7,7 +7,7 @@ import { dateOf, type JobStatus, statusOf } from '../status.js';
 import type { AnyJobs } from '../types.js';
 import { MemoryBroker } from './memory-broker.js';
 
-export type TestQueueOptions = Pick<QueueOptions, 'logger' | 'instrumentation'>;
+export type TestQueueOptions = Pick<QueueOptions, 'logger' | 'encoder' | 'instrumentation'>;
 
 export interface RecordedJob extends JobStatus {
   /** The options that the job was enqueued with, except those that the status has. */
@@ -26,7 +26,7 @@ export class TestQueue<Jobs = AnyJobs> extends Queue<Jobs> {
   readonly #broker: MemoryBroker;
 
   constructor(name = 'jobs', options: TestQueueOptions = {}) {
-    checkOptions(options, ['logger', 'instrumentation']);
+    checkOptions(options, ['logger', 'encoder', 'instrumentation']);
     const broker = new MemoryBroker();
     super(name, options, broker);
     this.#broker = broker;
@@ -47,7 +47,7 @@ export class TestQueue<Jobs = AnyJobs> extends Queue<Jobs> {
         replace,
       };
       const set = Object.entries(options).filter(([, value]) => value !== undefined);
-      return Object.assign(statusOf(job.status()), { options: Object.fromEntries(set) });
+      return Object.assign(statusOf(job.status(), this.endpoint.encoder), { options: Object.fromEntries(set) });
     });
   }
 

@@ -27,7 +27,7 @@ export class Attempt implements JobControl {
 
   constructor(lease: Lease, defaultTimeoutMs: number, now: number) {
     this.lease = lease;
-    this.job = new RunningJob(lease.endpoint.name, lease.item, this);
+    this.job = new RunningJob(lease.endpoint, lease.item, this);
     this.startedAt = now;
     this.timeoutMs = lease.item.timeout_ms ?? defaultTimeoutMs;
     if (this.timeoutMs > 0) lease.timesOutAt(now + this.timeoutMs);

@@ -20,6 +20,7 @@ export class LocalHandlers implements Executor {
   run({ job }: { job: Job }): unknown {
     const handler = this.#byType.get(job.type);
     if (!handler) throw new Error(`This worker has no handler for the type '${job.type}'. Is this a job queue?`);
+    void job.payload; // throws if it cannot be decoded, which must not happen halfway through the handler
     return handler(job);
   }
 

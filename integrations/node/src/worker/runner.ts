@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
-import { completionOf, DROPPED_RESULT } from '../codec.js';
+import { completionOf } from '../codec.js';
 import { JobCancelledError, retryOf, snoozeOf, TimeoutError } from '../errors.js';
 import type { Logger } from '../logger.js';
 import { Attempt, GRACE_MS } from './attempt.js';
@@ -206,10 +206,11 @@ export class Runner {
     // An object is encoded again if middleware may have changed it.
     const unchanged =
       encoded && encoded.value === result && (typeof result !== 'object' || this.#hooks.middleware.length === 0);
-    const complete = unchanged ? encoded.completion : completionOf(result);
-    if (!('result_dropped' in complete)) return { complete };
-    this.#logger.warn(`Job ${lease.jobId} has completed, but its result is dropped: ${complete.result_dropped}`);
-    return { complete: { result: DROPPED_RESULT } };
+    const complete = unchanged ? encoded.completion : completionOf(result, lease.endpoint.encoder);
+    if ('result_dropped' in complete) {
+      this.#logger.warn(`Job ${lease.jobId} has completed, but its result is dropped: ${complete.result_dropped}`);
+    }
+    return { complete };
   }
 
   #failure(lease: Lease, error: unknown): Settlement {

@@ -1,4 +1,5 @@
-import { decode, rawBytes } from '../codec.js';
+import { decode, failWhenRead, rawBytes } from '../codec.js';
+import type { Encoder } from '../encoder.js';
 import type * as wire from '../wire.js';
 import type { Job } from './job.js';
 
@@ -26,16 +27,21 @@ export class RunningJob implements Job {
   readonly #record: wire.Lease['record'];
   readonly #control: JobControl;
 
-  constructor(queue: string, item: wire.Lease, control: JobControl) {
+  constructor(queue: { name: string; encoder: Encoder | undefined }, item: wire.Lease, control: JobControl) {
     this.#record = item.record;
     this.#control = control;
     this.id = jobIdOf(item);
     this.type = item.type ?? '';
-    this.queue = queue;
+    this.queue = queue.name;
     this.attempt = item.attempt;
-    this.payload = decode(item.record.value);
     this.batch = item.batch;
     this.batchResult = item.batch_result;
+    try {
+      const format = item.record.headers.findLast(({ name }) => name === 'gq-job-format');
+      this.payload = decode(item.record.value, format?.value?.data, queue.encoder);
+    } catch (error) {
+      failWhenRead(this, 'payload', error);
+    }
   }
 
   get key(): string {

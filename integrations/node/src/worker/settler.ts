@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Batcher } from '../batcher.js';
+import { type Completion, RESULT_BYTES_MAX } from '../codec.js';
 import type { Endpoint } from '../endpoint.js';
 import { GqError, hasCode, messageOf } from '../errors.js';
 import { errorOf, RESPONSE_MS, renewalTimeoutMs } from '../transport.js';
@@ -7,10 +8,14 @@ import type * as wire from '../wire.js';
 import type { Lease } from './lease.js';
 
 export type Settlement =
-  | { complete: { result?: string } }
+  | { complete: Completion }
   | { fail: { cause: string; retry?: boolean; delay_ms?: number } }
   | { release: { delay_ms?: number } };
 
+/** A broker that does not know `result_dropped` records a result of this length as dropped. */
+const PADDING = ' '.repeat(RESULT_BYTES_MAX + 1);
+/** Each rejection costs several requests, but the broker may be upgraded. */
+const PADDING_MS = 60_000;
 const RETRY_MS = 200;
 /** Covers an election and a hung broker even if the lease is short. */
 const PATIENCE_MS_MIN = 2 * RESPONSE_MS;
@@ -24,6 +29,7 @@ export class Settler {
   readonly #outcomes: Batcher<wire.SettlementOutcome>;
   readonly #renewals: Batcher<wire.SettlementOutcome>;
   #leaseMs = Infinity;
+  #padsUntil = 0;
   unsettled = 0;
 
   constructor(endpoint: Endpoint) {
@@ -44,7 +50,7 @@ export class Settler {
     const deadline = performance.now() + Math.min(PATIENCE_MS_MAX, Math.max(PATIENCE_MS_MIN, lease.item.lease_ms));
     for (let first = true; ; first = false) {
       try {
-        const { error } = await this.#outcomes.add({ lease: lease.item.lease, ...settlement });
+        const { error } = await this.#report(lease.item.lease, settlement);
         if (error) throw errorOf(error);
         break;
       } catch (error) {
@@ -81,6 +87,19 @@ export class Settler {
       if (!lease.lost) await sleep(RETRY_MS);
     }
     lease.renewing = false;
+  }
+
+  #report(lease: string, settlement: Settlement): Promise<wire.SettlementOutcome> {
+    if (!('complete' in settlement && 'result_dropped' in settlement.complete)) {
+      return this.#outcomes.add({ lease, ...settlement });
+    }
+    const pad = () => this.#outcomes.add({ lease, complete: { result: PADDING } });
+    if (performance.now() < this.#padsUntil) return pad();
+    return this.#outcomes.add({ lease, ...settlement }).catch((error) => {
+      if (!(error instanceof GqError && error.status === 400)) throw error;
+      this.#padsUntil = performance.now() + PADDING_MS;
+      return pad();
+    });
   }
 
   #send(body: string, timeoutMs: number): Promise<wire.Page<wire.SettlementOutcome>> {

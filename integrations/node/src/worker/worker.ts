@@ -3,7 +3,6 @@ import { availableParallelism, hostname } from 'node:os';
 import { checkInteger, checkOptions, invalid, YEAR_MS } from '../checks.js';
 import type { Endpoint } from '../endpoint.js';
 import { Pool } from '../isolation/pool.js';
-import type { Logger } from '../logger.js';
 import { Dispatcher } from './dispatcher.js';
 import type { Executor } from './executor.js';
 import { LocalHandlers } from './handlers.js';
@@ -59,7 +58,7 @@ export class Worker {
     checkInteger('timeoutMs', timeoutMs, 0, YEAR_MS);
     checkInteger('drainTimeoutMs', drainTimeoutMs, 0, YEAR_MS);
     checkInteger('prefetch', prefetch, 0, 10_000);
-    const [executor, concurrency] = executorOf(handlers, options, endpoint.logger);
+    const [executor, concurrency] = executorOf(handlers, options, endpoint);
     const name = options.name ?? `${hostname()}-${process.pid}-${randomUUID().slice(0, 8)}`;
     this.name = name;
     this.#drainTimeoutMs = drainTimeoutMs;
@@ -114,13 +113,23 @@ export class Worker {
 }
 
 /** Returns the executor, and its default concurrency. */
-function executorOf(handlers: Handlers | string | URL, options: WorkerOptions, logger: Logger): [Executor, number] {
+function executorOf(handlers: Handlers | string | URL, options: WorkerOptions, endpoint: Endpoint): [Executor, number] {
   const { isolation } = options;
+  const { logger } = endpoint;
   if (typeof handlers !== 'string' && !(handlers instanceof URL)) {
     if (isolation !== undefined)
       throw invalid('handlers', handlers, "a module's path or URL, because isolation is set");
     return [new LocalHandlers(handlers, logger), options.concurrency ?? 1];
   }
   const size = options.concurrency ?? availableParallelism();
-  return [new Pool({ module: handlers, isolation: isolation ?? 'process', size, logger }), size];
+  return [
+    new Pool({
+      module: handlers,
+      isolation: isolation ?? 'process',
+      size,
+      encodes: endpoint.encoder !== undefined,
+      logger,
+    }),
+    size,
+  ];
 }

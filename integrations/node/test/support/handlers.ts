@@ -13,10 +13,13 @@ class MailError extends Error {}
 
 export const middleware: Middleware[] = [(job, next) => (job.type === 'wrapped' ? where : next())];
 
+export { encoder } from './encoder.js';
+
 export default {
   where: () => where,
   wrapped() {},
   fields: ({ id, key, queue, attempt, headers, payload }) => ({ id, key, queue, attempt, headers, payload }),
+  double: ({ payload }) => new Set([...payload].map((each) => 2 * each)),
   map: () => new Map(),
   throws({ payload }) {
     if (payload === 'permanent') throw new PermanentError('no');

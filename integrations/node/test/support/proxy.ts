@@ -9,7 +9,7 @@ export interface Exchange {
   path: string;
   body: string;
   response: ServerResponse;
-  /** Sends the request to the broker, and returns a function that passes the response on. */
+  /** Sends the request, with the current `body`, to the broker, and returns a function that passes the response on. */
   forward(): Promise<() => void>;
 }
 
@@ -17,15 +17,15 @@ export interface Exchange {
 export async function startProxy(t: TestContext, handle: (exchange: Exchange) => unknown): Promise<string> {
   const server = createServer(async (request, response) => {
     const path = String(request.url);
-    const body = await text(request);
+    const exchange = { path, body: await text(request), response };
     const forward = async () => {
-      const headers = { 'content-type': 'application/json' };
-      const reply = await fetch(URL + path, { method: request.method, headers, body: body || undefined });
+      const headers = { 'content-type': 'application/json', 'gq-job-format': String(request.headers['gq-job-format']) };
+      const reply = await fetch(URL + path, { method: request.method, headers, body: exchange.body || undefined });
       const replied = await reply.text();
       return () =>
         response.writeHead(reply.status, { 'content-type': `${reply.headers.get('content-type')}` }).end(replied);
     };
-    await handle({ path, body, response, forward });
+    await handle(Object.assign(exchange, { forward }));
   });
   server.keepAliveTimeout = 0;
   await once(server.listen(0, '127.0.0.1').unref(), 'listening');
