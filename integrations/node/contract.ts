@@ -16,6 +16,7 @@ export type Contract = [
   Matches<wire.Page<wire.Job>, Schemas['JobPage'], keyof wire.Page<wire.Job>>,
   Matches<wire.Problem, Schemas['Problem'], keyof wire.Problem>,
   Matches<wire.Queue, Schemas['Queue'], keyof wire.Queue>,
+  Matches<wire.QueueSettings, Schemas['QueueSettings'], keyof wire.QueueSettings>,
   Matches<wire.Schedule, Schemas['Schedule'], keyof wire.Schedule>,
   Matches<wire.SettlementOutcome, Schemas['SettlementOutcome'], keyof wire.SettlementOutcome>,
 ];

@@ -17,6 +17,7 @@ export { EnqueuedJob, JobHandle, type ResultOptions } from './job-handle.js';
 export type { Logger } from './logger.js';
 export type { EnqueueOptions, JobOptions, NewJob } from './new-job.js';
 export { type JobCounts, type ListOptions, Queue } from './queue.js';
+export type { QueueSettings } from './queue-settings.js';
 export { type NewSchedule, type Schedule, Schedules } from './schedules.js';
 export type { QueueOptions, TlsOptions } from './settings.js';
 export type { BatchCounts, BatchStatus, JobState, JobStatus } from './status.js';

@@ -11,6 +11,10 @@ export interface JobOptions {
   timeoutMs?: number;
   /** Includes the first attempt. The default is the queue's setting. */
   maxAttempts?: number;
+  /** The delay after each failure, of which the last one repeats. Up to 20. The default is the queue's backoff. */
+  backoffMs?: number | readonly number[];
+  /** The job is dead if an attempt would start later than this after it became due. */
+  ttlMs?: number;
   /** Capabilities that a worker needs. */
   tags?: readonly string[];
   /** Up to 100, such as `traceparent`. Names must not start with `gq-`. */
@@ -39,7 +43,16 @@ export type NewJob<Jobs = AnyJobs, Options = EnqueueOptions> = {
 }[JobType<Jobs>];
 
 /** @internal */
-export const JOB_OPTIONS = ['priority', 'timeoutMs', 'maxAttempts', 'tags', 'headers', 'batch'] as const;
+export const JOB_OPTIONS = [
+  'priority',
+  'timeoutMs',
+  'maxAttempts',
+  'backoffMs',
+  'ttlMs',
+  'tags',
+  'headers',
+  'batch',
+] as const;
 /** @internal */
 export const ENQUEUE_OPTIONS = [...JOB_OPTIONS, 'id', 'key', 'delayMs', 'runAt', 'replace'] as const;
 
@@ -59,6 +72,7 @@ export function encodeJob(
   checkInteger('timeoutMs', options.timeoutMs, 0, YEAR_MS);
   checkInteger('delayMs', options.delayMs, 0, YEAR_MS);
   checkInteger('maxAttempts', options.maxAttempts, 1, 2 ** 31 - 1);
+  checkInteger('ttlMs', options.ttlMs, 1, YEAR_MS);
   const { runAt } = options;
   if (runAt !== undefined && !(runAt instanceof Date && runAt.getTime() >= 0)) throw invalid('runAt', runAt, 'a Date');
   return {
@@ -70,12 +84,22 @@ export function encodeJob(
     delay_ms: options.delayMs,
     run_at_ms: runAt?.getTime(),
     max_attempts: options.maxAttempts,
+    backoff_ms: delaysOf(options.backoffMs),
+    ttl_ms: options.ttlMs,
     tags: options.tags,
     headers: options.headers,
     batch: options.batch,
     replace: options.replace,
     ...encodePayload(payload, encoder),
   };
+}
+
+function delaysOf(backoffMs: JobOptions['backoffMs']): number[] | undefined {
+  if (backoffMs === undefined) return undefined;
+  const delays = [backoffMs].flat();
+  if (delays.length === 0 || delays.length > 20) throw invalid('backoffMs', backoffMs, '1 to 20 delays');
+  for (const delay of delays) checkInteger('backoffMs', delay ?? Number.NaN, 0, YEAR_MS);
+  return delays;
 }
 
 /** @internal */

@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { Batch } from './batch.js';
-import { checkName, checkOptions } from './checks.js';
+import { checkName, checkOptions, invalid } from './checks.js';
 import { checkComplete, Endpoint } from './endpoint.js';
 import { Enqueuer } from './enqueuer.js';
 import { GqError } from './errors.js';
 import { type EnqueuedJob, JobHandle } from './job-handle.js';
 import type { EnqueueOptions, NewJob } from './new-job.js';
+import { decodeSettings, encodeSettings, type QueueSettings } from './queue-settings.js';
 import { Schedules } from './schedules.js';
 import { connectionOf, type QueueOptions, settingsOf } from './settings.js';
 import { type JobState, type JobStatus, statusOf } from './status.js';
@@ -75,8 +76,22 @@ export class Queue<Jobs = AnyJobs> {
    *   in child processes or threads, which are killed on a timeout or cancellation.
    */
   work(handlers: Handlers<Jobs> | string | URL, options: WorkerOptions = {}): Worker {
-    if (this.#closed) throw new GqError('CLOSED', 'The queue is closed.');
-    return new Worker(this.#endpoint, handlers as Handlers | string | URL, options);
+    return Queue.work<Jobs>([this], handlers, options);
+  }
+
+  /** Starts one worker whose slots several queues share, in turns. Closing any of the queues stops it. */
+  static work<Jobs = AnyJobs>(
+    // biome-ignore lint/suspicious/noExplicitAny: each queue may declare only some of the worker's types.
+    queues: readonly Queue<any>[],
+    handlers: Handlers<Jobs> | string | URL,
+    options: WorkerOptions = {},
+  ): Worker {
+    const [first, ...others] = Array.isArray(queues) ? new Set<Queue>(queues) : [];
+    if (!first || !queues.every((queue) => queue instanceof Queue))
+      throw invalid('queues', queues, 'one or more queues');
+    if (queues.some((queue) => queue.#closed)) throw new GqError('CLOSED', 'The queue is closed.');
+    const endpoints = [first.#endpoint, ...others.map((queue) => queue.#endpoint)] as const;
+    return new Worker(endpoints, handlers as Handlers | string | URL, options);
   }
 
   /** Refers to a job without a request. The key is needed only if several jobs have the id. */
@@ -110,6 +125,25 @@ export class Queue<Jobs = AnyJobs> {
       dead,
       cancelled,
     };
+  }
+
+  async settings(): Promise<QueueSettings> {
+    return decodeSettings(await this.#endpoint.send({ method: 'GET', path: this.#endpoint.path }));
+  }
+
+  /** Changes the given settings for all clients of the queue, and returns all settings. It creates a missing queue. */
+  async configure(changes: Partial<QueueSettings>): Promise<QueueSettings> {
+    const body = JSON.stringify(encodeSettings(changes));
+    return decodeSettings(await this.#endpoint.sendOrCreate({ method: 'PATCH', path: this.#endpoint.path, body }));
+  }
+
+  /** Suspends the delivery to all workers, which finish the jobs that they hold. Enqueues continue. */
+  async pause(): Promise<void> {
+    await this.configure({ paused: true });
+  }
+
+  async resume(): Promise<void> {
+    await this.configure({ paused: false });
   }
 
   /** Stops the queue's workers, waits for enqueues in flight, and closes the connections, which fails other calls. */

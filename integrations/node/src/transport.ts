@@ -7,7 +7,7 @@ import { VERSION } from './version.js';
 import type * as wire from './wire.js';
 
 export interface Request {
-  method: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   path: string;
   query?: Record<string, string | number | undefined>;
   /** JSON text. */

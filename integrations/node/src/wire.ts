@@ -59,8 +59,23 @@ export interface Batch {
   completion?: Job;
 }
 
+export interface QueueSettings {
+  lease_ms?: number;
+  max_attempts?: number;
+  retry_first_ms?: number;
+  retry_max_ms?: number;
+  retry_ms?: number[];
+  hold_ms?: number;
+  running_max?: number;
+  rate?: string;
+  key_running_max?: number;
+  key_rate?: string;
+  paused?: boolean;
+}
+
 export interface Queue {
   partitions: number;
+  settings: QueueSettings;
   depth: Record<'ready' | 'leased' | 'retrying' | 'delayed' | 'dead' | 'cancelled' | 'acknowledged', number>;
   unavailable_partitions: number[];
 }

@@ -264,6 +264,35 @@ describe('a client', { concurrency: 4 }, () => {
     assert.ok(sockets.size < 200, `${sockets.size} connections`);
   });
 
+  test("applies a job's own backoff and time to live", async (t) => {
+    const queue = await newQueue(t);
+    const expiring = await queue.enqueue('unhandled', 1, { ttlMs: 1 });
+    const failing = await queue.enqueue('a', 1, { backoffMs: [1, 3_600_000] });
+    queue.work({ a: () => assert.fail('no') });
+    await eventually(async () => Number((await failing.status())?.dueAt) > Date.now() + 3_000_000);
+    assert.equal((await failing.status())?.attempts, 2);
+    queue.work({ unhandled: () => 'ran' });
+    await assert.rejects(expiring.result(), { name: 'JobFailedError' });
+    await assert.rejects(queue.enqueue('a', 1, { backoffMs: [] }), /backoffMs: \[\]/);
+    await assert.rejects(queue.enqueue('a', 1, { backoffMs: Number.NaN }), /backoffMs: NaN/);
+  });
+
+  test('changes the settings of a queue, which it creates, and pauses it', async (t) => {
+    const queue = connect(t, 'configured');
+    const changes = { leaseMs: 20_000, maxAttempts: 3, backoffMs: [5, 7], holdMs: 60_000, keyRate: '100/s' };
+    const initial = await queue.configure({});
+    await queue.configure(changes);
+    await queue.pause();
+    assert.deepEqual(await queue.settings(), { ...initial, ...changes, paused: true });
+    const job = await queue.enqueue('a');
+    assert.deepEqual((await rest('POST', '/queues/configured/leases', { worker: 'probe' })).items, []);
+    await queue.resume();
+    queue.work({ a: () => 'ran' });
+    assert.equal(await job.result(), 'ran');
+    await assert.rejects(queue.configure({ rate: 'fast' }), { status: 400 });
+    await assert.rejects(queue.configure({ runningMax: Infinity }), /runningMax: Infinity/);
+  });
+
   test('manages a schedule', async (t) => {
     const queue = connect(t, 'scheduled');
     const { schedules } = queue;

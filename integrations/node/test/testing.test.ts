@@ -15,6 +15,7 @@ function testQueue(t: TestContext): TestQueue {
 /** Returns what an application observes of a queue. */
 async function observe(queue: Queue): Promise<unknown[]> {
   const outcome = (call: Promise<unknown>) => call.catch((error) => error.code ?? error.name);
+  const settings = await queue.configure({ maxAttempts: 4, retryFirstMs: 10 });
   const batch = queue.batch('all');
   const jobs = await batch.enqueueMany([
     { id: 'echo', type: 'echo', payload: { at: new Date(0) }, key: 'ada', headers: { tenant: 'acme' } },
@@ -22,6 +23,7 @@ async function observe(queue: Queue): Promise<unknown[]> {
     { id: 'flaky', type: 'flaky', payload: 3 },
     { id: 'hopeless', type: 'flaky', payload: 9 },
     { id: 'limited', type: 'flaky', payload: 9, maxAttempts: 2 },
+    { id: 'expired', type: 'flaky', payload: 9, backoffMs: 1_200, ttlMs: 1_000 },
     { id: 'permanent', type: 'permanent' },
     { id: 'dropped', type: 'huge' },
     { id: 'late', type: 'echo', delayMs: 50 },
@@ -36,6 +38,7 @@ async function observe(queue: Queue): Promise<unknown[]> {
   await queue.schedules.put('yearly', { cron: '0 0 1 1 *', type: 'other', skipIfOpen: true });
   await queue.schedules.fire('yearly');
   const seen: unknown[] = [
+    settings,
     (await queue.enqueue('flaky', 1, { id: 'flaky' })).created,
     await outcome(queue.enqueue('echo', 1, { id: 'flaky' })),
     (await queue.schedules.fire('yearly')).lastSkippedAt instanceof Date,
@@ -56,7 +59,7 @@ async function observe(queue: Queue): Promise<unknown[]> {
   for (const job of jobs) {
     const result = await outcome(job.result());
     const { id, state, attempts, payload } = (await job.status()) ?? {};
-    seen.push({ id, state, attempts, payload, result });
+    seen.push({ id, state, attempts: id === 'expired' || attempts, payload, result });
   }
   seen.push(await outcome(queue.job('flaky').cancel()), await outcome(queue.job('flaky').retry()));
   seen.push((await collect(queue.list({ state: 'dead', order: 'oldest' }))).map(({ id }) => id).sort());

@@ -5,7 +5,7 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { JobCancelledError, JobFailedError, ResultDroppedError, RetryError, TimeoutError } from 'gq-jobs';
+import { JobCancelledError, JobFailedError, Queue, ResultDroppedError, RetryError, TimeoutError } from 'gq-jobs';
 import { collect, gate, newQueue, range, rest, URL, useBroker } from './support/broker.js';
 import { slow, timing } from './support/marks.js';
 import { eventually, spawnWorker } from './support/processes.js';
@@ -68,6 +68,36 @@ describe('a worker', { concurrency: 4 }, () => {
     finish.open();
     await Promise.all(jobs.map((job) => job.result()));
     assert.equal(most, 5);
+  });
+
+  test('shares its slots among several queues, which take turns', async (t) => {
+    const [first, second, empty] = [await newQueue(t), await newQueue(t), await newQueue(t)];
+    // The ids are the same in both queues.
+    const enqueue = (queue: Queue) => queue.enqueueMany(range(12).map((n) => ({ type: 'a', id: `${n}` })));
+    const jobs = [...(await enqueue(first)), ...(await enqueue(second))];
+    const order: unknown[] = [];
+    let [running, most] = [0, 0];
+    const worker = Queue.work(
+      [empty, first, second],
+      {
+        async a({ queue }) {
+          order.push(queue);
+          most = Math.max(most, ++running);
+          await sleep(10);
+          running--;
+          return queue;
+        },
+      },
+      { concurrency: 2, prefetch: 0 },
+    );
+    const results = await Promise.all(jobs.map((job) => job.result()));
+    assert.deepEqual(results, [...Array(12).fill(first.name), ...Array(12).fill(second.name)]);
+    assert.ok(most <= 2 && order.length === 24, `${most} of ${order.length} jobs at a time`);
+    assert.equal(new Set(order.slice(2, 12)).size, 2, order.join());
+    assert.equal(await (await empty.enqueue('a')).result(), empty.name);
+    await second.close();
+    await worker.done;
+    assert.throws(() => Queue.work([], { a() {} }), /one or more queues/);
   });
 
   slow('leases and settles short jobs in bulk, and runs each once', async (t) => {

@@ -73,6 +73,7 @@ export class MemoryBroker implements Sender {
     if (method !== 'GET') this.#notify();
     switch (resource) {
       case '':
+        Object.assign(store.settings, sent);
         return this.#describe();
       case 'enqueue':
         return { items: sent.items.map((job: EncodedJob) => store.enqueue(job)) };
@@ -137,7 +138,7 @@ export class MemoryBroker implements Sender {
       dead: count('dead'),
       cancelled: count('cancelled'),
     };
-    return { partitions: 1, depth, unavailable_partitions: [] };
+    return { partitions: 1, settings: this.store.settings, depth, unavailable_partitions: [] };
   }
 
   #batch(name: string): wire.Batch {

@@ -2,7 +2,7 @@ import { GqError } from '../errors.js';
 import type { EncodedJob } from '../new-job.js';
 import type * as wire from '../wire.js';
 import type { Settlement } from '../worker/settler.js';
-import { StoredJob } from './stored-job.js';
+import { DEFAULT_SETTINGS, StoredJob } from './stored-job.js';
 
 export interface LeaseRequest {
   worker: string;
@@ -23,6 +23,7 @@ const LEASE_LOST: wire.Problem = {
 
 /** The jobs of a queue in memory. Its clock stands still until it is advanced. */
 export class Store {
+  readonly settings = { ...DEFAULT_SETTINGS };
   readonly #jobs = new Map<string, StoredJob>();
   readonly #leased = new Map<string, StoredJob>();
   #now = Date.now();
@@ -73,6 +74,7 @@ export class Store {
   /** Returns the jobs that the worker would receive next. */
   available({ types, tags = [], max }: LeaseRequest): StoredJob[] {
     this.#completeBatches();
+    if (this.settings.paused) return [];
     return this.jobs
       .filter(({ state, request }) => state === 'pending' && types.includes(request.type))
       .filter(({ request }) => (request.tags ?? []).every((tag) => tags.includes(tag)))
@@ -100,24 +102,24 @@ export class Store {
       job.progress = request.extend.progress;
     } else {
       this.#leased.delete(request.lease);
-      job.settle(request, this.#now);
+      job.settle(request, this.settings, this.#now);
     }
     return {};
   }
 
   advanceTo(time: number): void {
     this.#now = time;
-    for (const job of this.jobs) if (job.state === 'scheduled' && job.dueAt <= time) job.state = 'pending';
+    for (const job of this.jobs) {
+      job.expire(time);
+      if (job.state === 'scheduled' && job.dueAt <= time) job.state = 'pending';
+    }
   }
 
   #completeBatches(): void {
     for (const job of this.jobs) {
       if (job.afterBatch === undefined || !job.open) continue;
       const { name, open, ...counts } = this.batch(job.afterBatch);
-      if (open > 0) continue;
-      job.afterBatch = undefined;
-      job.batchResult = { batch: name, ...counts };
-      job.delay(0, this.#now);
+      if (open === 0) job.follow({ batch: name, ...counts }, this.#now);
     }
   }
 }

@@ -3,8 +3,20 @@ import type { EncodedJob } from '../new-job.js';
 import type * as wire from '../wire.js';
 import type { Settlement } from '../worker/settler.js';
 
-/** No lease expires in memory, but a worker derives its renewals from the duration. */
-const LEASE_MS = 30_000;
+/** Those of a new queue on a broker. */
+export const DEFAULT_SETTINGS: Required<wire.QueueSettings> = {
+  lease_ms: 30_000,
+  max_attempts: 5,
+  retry_first_ms: 1_000,
+  retry_max_ms: 600_000,
+  retry_ms: [],
+  hold_ms: 0,
+  running_max: 0,
+  rate: '',
+  key_running_max: 0,
+  key_rate: '',
+  paused: false,
+};
 
 /** A job in memory. Its times are those of its store's clock. */
 export class StoredJob {
@@ -15,11 +27,12 @@ export class StoredJob {
   dueAt: number;
   /** The batch that a completion job still waits for. */
   afterBatch: string | undefined;
-  batchResult: wire.Lease['batch_result'];
   /** Identifies the current lease. */
   token = '';
   progress: string | undefined;
+  #expiresAt: number;
   #attempts = 0;
+  #batchResult: wire.Lease['batch_result'];
   #worker: string | undefined;
   #completion: Pick<wire.Job, 'result' | 'result_dropped' | 'result_dropped_reason'> = {};
   readonly #times: Pick<wire.Job, 'enqueued_ms' | 'started_ms' | 'ended_ms'>;
@@ -31,6 +44,7 @@ export class StoredJob {
     this.key = request.key ?? this.id;
     this.dueAt = request.run_at_ms ?? now + (request.delay_ms ?? 0);
     this.state = this.dueAt > now ? 'scheduled' : 'pending';
+    this.#expiresAt = this.dueAt + (request.ttl_ms ?? Infinity);
     this.#times = { enqueued_ms: now };
   }
 
@@ -47,7 +61,7 @@ export class StoredJob {
     return this.lease();
   }
 
-  settle(settlement: Settlement, now: number): void {
+  settle(settlement: Settlement, settings: typeof DEFAULT_SETTINGS, now: number): void {
     if ('release' in settlement) {
       this.#attempts--;
       this.delay(settlement.release.delay_ms ?? 0, now);
@@ -62,7 +76,8 @@ export class StoredJob {
     } else {
       const { cause, retry = true, delay_ms } = settlement.fail;
       this.#record(cause, now);
-      if (retry && this.#attempts < (this.request.max_attempts ?? 5)) this.delay(delay_ms ?? this.#backoffMs(), now);
+      if (retry && this.#attempts < (this.request.max_attempts ?? settings.max_attempts))
+        this.delay(delay_ms ?? this.#backoffMs(settings), now);
       else this.end('dead', now);
     }
   }
@@ -77,7 +92,23 @@ export class StoredJob {
     this.#times.ended_ms = now;
   }
 
+  /** Ends the job if it waits although its time to live has passed. */
+  expire(now: number): void {
+    if (!this.open || this.state === 'in_flight' || this.afterBatch !== undefined || now <= this.#expiresAt) return;
+    this.#record('Its time to live has passed.', now);
+    this.end('dead', now);
+  }
+
+  /** Lets a completion job start. */
+  follow(batchResult: wire.Lease['batch_result'], now: number): void {
+    this.afterBatch = undefined;
+    this.#batchResult = batchResult;
+    this.#expiresAt = now + (this.request.ttl_ms ?? Infinity);
+    this.delay(0, now);
+  }
+
   retry(now: number): void {
+    this.#expiresAt = Infinity;
     this.#attempts = 0;
     this.#times.ended_ms = undefined;
     this.delay(0, now);
@@ -88,14 +119,14 @@ export class StoredJob {
     const text = (data: string) => ({ encoding: 'utf8', data }) as const;
     return {
       lease: this.token,
-      lease_ms: LEASE_MS,
+      lease_ms: DEFAULT_SETTINGS.lease_ms, // no lease expires in memory
       attempt: this.#attempts,
       isolation: 'none',
       job_id: this.id,
       type,
       timeout_ms: timeout_ms || undefined,
       batch,
-      batch_result: this.batchResult,
+      batch_result: this.#batchResult,
       record: {
         partition: 0,
         offset: 0,
@@ -142,8 +173,10 @@ export class StoredJob {
     return this.request.payload_base64 === undefined ? 'json' : 'bytes';
   }
 
-  #backoffMs(): number {
-    return Math.min(600_000, 1_000 * 2 ** (this.#attempts - 1));
+  #backoffMs({ retry_ms, retry_first_ms, retry_max_ms }: typeof DEFAULT_SETTINGS): number {
+    const delays = this.request.backoff_ms ?? retry_ms;
+    const listed = delays[this.#attempts - 1] ?? delays.at(-1);
+    return listed ?? Math.min(retry_max_ms, retry_first_ms * 2 ** (this.#attempts - 1));
   }
 
   #record(text: string, now: number): void {

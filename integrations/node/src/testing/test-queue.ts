@@ -36,12 +36,14 @@ export class TestQueue<Jobs = AnyJobs> extends Queue<Jobs> {
   /** The current state of every job, in the order of the enqueues. */
   get jobs(): RecordedJob[] {
     return this.#broker.store.jobs.map((job) => {
-      const { delay_ms, run_at_ms, timeout_ms, max_attempts, tags, headers, replace } = job.request;
+      const { delay_ms, run_at_ms, timeout_ms, max_attempts, backoff_ms, ttl_ms, tags, headers, replace } = job.request;
       const options = {
         delayMs: delay_ms,
         runAt: dateOf(run_at_ms),
         timeoutMs: timeout_ms,
         maxAttempts: max_attempts,
+        backoffMs: backoff_ms,
+        ttlMs: ttl_ms,
         tags,
         headers,
         replace,

@@ -1,13 +1,11 @@
-import type { Endpoint } from '../endpoint.js';
-import type { Keeper } from '../keeper/keeper.js';
 import { Backlog } from './backlog.js';
 import type { Executor } from './executor.js';
 import type { Hooks } from './hooks.js';
 import type { Lease } from './lease.js';
 import { Pace } from './pace.js';
-import { Poller } from './poller.js';
 import { Runner } from './runner.js';
-import { type Settlement, Settler } from './settler.js';
+import type { Settlement } from './settler.js';
+import { type Endpoints, Sources } from './sources.js';
 
 export interface DispatcherSettings {
   name: string;
@@ -38,12 +36,10 @@ export class Dispatcher {
   readonly done: Promise<void>;
   readonly #concurrency: number;
   readonly #executor: Executor;
-  readonly #keeper: Keeper | undefined;
   readonly #backlog = new Backlog();
   readonly #pace: Pace;
-  readonly #poller: Poller;
   readonly #runner: Runner;
-  readonly #settler: Settler;
+  readonly #sources: Sources;
   #ticker: NodeJS.Timeout | undefined;
   #tickMs = Infinity;
   #suspect: { lease: Lease; started: boolean } | undefined;
@@ -52,14 +48,16 @@ export class Dispatcher {
   #failure: unknown;
   #finish = () => {};
 
-  constructor(endpoint: Endpoint, executor: Executor, hooks: Hooks, settings: DispatcherSettings) {
+  constructor(endpoints: Endpoints, executor: Executor, hooks: Hooks, settings: DispatcherSettings) {
     this.#concurrency = settings.concurrency;
     this.#executor = executor;
-    this.#keeper = endpoint.newKeeper();
     this.#pace = new Pace(settings.concurrency, settings.prefetch);
-    this.#poller = new Poller(endpoint, () => ({ worker: settings.name, types: executor.types, tags: settings.tags }));
-    this.#settler = new Settler(endpoint);
-    this.#runner = new Runner(executor, hooks, settings.timeoutMs, endpoint.logger, {
+    const identity = () => ({ worker: settings.name, types: executor.types, tags: settings.tags });
+    this.#sources = new Sources(endpoints, identity, {
+      received: (leases) => this.#receive(leases),
+      failed: (error) => this.#fail(error),
+    });
+    this.#runner = new Runner(executor, hooks, settings.timeoutMs, endpoints[0].logger, {
       ended: (lease, settlement) => this.#settle(lease, settlement),
       freed: (durationMs) => {
         this.#pace.finished(durationMs);
@@ -77,7 +75,7 @@ export class Dispatcher {
   /** A later call can only shorten the drain. */
   stop(drainTimeoutMs: number): void {
     this.#drainEndsAt = Math.min(this.#drainEndsAt ?? Infinity, performance.now() + drainTimeoutMs);
-    this.#poller.stop();
+    this.#sources.stop();
     this.#releaseBacklog(Infinity);
     if (this.#suspect && !this.#suspect.started) this.#releaseSuspect(this.#suspect);
   }
@@ -91,7 +89,7 @@ export class Dispatcher {
 
   #tick(): void {
     const now = performance.now();
-    this.#keeper?.refresh();
+    this.#sources.refreshKeepers();
     this.#runner.review(now);
     for (const { lease, abortedAt } of this.#runner.running) {
       const reports = lease.progress !== lease.progressSent && now - lease.renewedAt >= PROGRESS_MS;
@@ -110,15 +108,15 @@ export class Dispatcher {
 
   #drain(now: number, endsAt: number): void {
     if (now >= endsAt) this.#runner.releaseAll();
-    if (this.#runner.drained(now) && this.#poller.requested === 0 && this.#settler.unsettled === 0) {
+    if (this.#runner.drained(now) && this.#sources.quiet) {
       clearInterval(this.#ticker);
-      this.#keeper?.close();
+      this.#sources.close();
       void this.#executor.close().then(this.#finish);
     }
   }
 
   #advance(): void {
-    if (this.#drainEndsAt !== undefined || this.#settler.congested) return;
+    if (this.#drainEndsAt !== undefined || this.#sources.congested) return;
     while (this.#freeSlots() > 0 && this.#startNext());
     this.#replenish();
   }
@@ -173,10 +171,7 @@ export class Dispatcher {
     // Suspects tend to come in a row, and the next one could only be released.
     if (this.#suspect && performance.now() - this.#suspect.lease.receivedAt < HOLD_MS) return;
     const { prefetch } = this.#pace;
-    const available = this.#backlog.length + this.#poller.requested;
-    const wanted = this.#freeSlots() + prefetch - available;
-    if (wanted < prefetch / 2 || !this.#poller.accepts(wanted)) return;
-    this.#poller.poll(wanted, (leases) => this.#receive(leases)).catch((error) => this.#fail(error));
+    this.#sources.request(this.#freeSlots() + prefetch - this.#backlog.length, prefetch / 2);
   }
 
   #fail(error: unknown): void {
@@ -185,8 +180,7 @@ export class Dispatcher {
   }
 
   #receive(leases: Lease[]): void {
-    if (leases.length === 0) this.#pace.reset();
-    else this.#share(leases);
+    if (this.#sources.dry) this.#pace.reset();
     for (const lease of leases) {
       this.#tickAtLeastEvery(lease.item.lease_ms / 10);
       if (this.#drainEndsAt !== undefined) this.#settle(lease, { release: {} });
@@ -200,16 +194,12 @@ export class Dispatcher {
     this.#advance();
   }
 
-  #share(leases: Lease[]): void {
-    const shared = this.#keeper?.watch(
-      leases.map(({ item }) => item),
-      Number(leases[0]?.renewedAt),
-    );
-    if (shared) for (const [index, lease] of leases.entries()) lease.share(shared, index);
-  }
-
   #renew(lease: Lease): void {
-    if (!lease.renewing && !lease.lost) void this.#settler.renew(lease).then(() => this.#advance());
+    if (!lease.renewing && !lease.lost)
+      void this.#sources
+        .settlerOf(lease)
+        .renew(lease)
+        .then(() => this.#advance());
   }
 
   /** Returns whether it has released a job. */
@@ -229,7 +219,8 @@ export class Dispatcher {
 
   #settle(lease: Lease, settlement: Settlement | undefined): void {
     lease.finished();
-    void (settlement && lease.hold() ? this.#settler.settle(lease, settlement) : Promise.resolve()).then(() => {
+    const settled = settlement && lease.hold() && this.#sources.settlerOf(lease).settle(lease, settlement);
+    void Promise.resolve(settled).then(() => {
       lease.end();
       if (this.#suspect?.lease === lease) this.#suspect = undefined;
       this.#advance();

@@ -34,7 +34,7 @@ export class Lease {
 
   /** The same for all attempts of a job. */
   get identity(): string {
-    return JSON.stringify([this.jobId, this.item.record.key?.data]);
+    return JSON.stringify([this.endpoint.name, this.jobId, this.item.record.key?.data]);
   }
 
   get size(): number {
@@ -45,9 +45,10 @@ export class Lease {
   }
 
   /** Names the place in which the keeper follows this lease. */
-  share(shared: SharedLeases, index: number): void {
+  share(shared: SharedLeases | undefined, index: number): this {
     this.#shared = shared;
     this.#index = index;
+    return this;
   }
 
   /** Keeps the keeper from releasing the job. Returns false if it already has. */

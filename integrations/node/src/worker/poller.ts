@@ -2,11 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ITEMS_MAX } from '../batcher.js';
 import type { Endpoint } from '../endpoint.js';
 import { GqError, hasCode, messageOf } from '../errors.js';
+import type { Keeper } from '../keeper/keeper.js';
 import { RESPONSE_MS } from '../transport.js';
 import type * as wire from '../wire.js';
 import { Lease } from './lease.js';
 
-interface Identity {
+export interface Identity {
   worker: string;
   types: readonly string[];
   tags?: readonly string[];
@@ -19,6 +20,7 @@ const LOG_INTERVAL_MS = 30_000;
 
 /** Leases jobs by long poll, and rides out failures. */
 export class Poller {
+  readonly keeper: Keeper | undefined;
   readonly #endpoint: Endpoint;
   readonly #identity: () => Identity;
   readonly #stopped = new AbortController();
@@ -31,6 +33,7 @@ export class Poller {
   constructor(endpoint: Endpoint, identity: () => Identity) {
     this.#endpoint = endpoint;
     this.#identity = identity;
+    this.keeper = endpoint.newKeeper();
   }
 
   /** A second poll overlaps the broker's work with the worker's, which pays only for large ones. */
@@ -42,13 +45,13 @@ export class Poller {
    * Passes the leases, or none after a failure, to the callback as soon as they no longer count as requested. Rejects
    * only if the worker is misconfigured, which is assumed only until its first success.
    */
-  async poll(wanted: number, receive: (leases: Lease[]) => void): Promise<void> {
+  async poll(wanted: number, waits: boolean, receive: (leases: Lease[]) => void): Promise<void> {
     const max = Math.min(wanted, ITEMS_MAX);
     let leases: Lease[] = [];
     this.#polls++;
     this.requested += max;
     try {
-      leases = await this.#lease(max);
+      leases = await this.#lease(max, waits ? WAIT_MS : 0);
     } catch (error) {
       await this.#recover(error);
     } finally {
@@ -63,12 +66,12 @@ export class Poller {
     this.#stopped.abort();
   }
 
-  async #lease(max: number): Promise<Lease[]> {
+  async #lease(max: number, waitMs: number): Promise<Lease[]> {
     const request = {
       method: 'POST' as const,
       path: `${this.#endpoint.path}/leases`,
-      body: JSON.stringify({ ...this.#identity(), max, wait_ms: WAIT_MS }),
-      timeoutMs: WAIT_MS + RESPONSE_MS,
+      body: JSON.stringify({ ...this.#identity(), max, wait_ms: waitMs }),
+      timeoutMs: waitMs + RESPONSE_MS,
       retryForMs: 0,
     };
     const requestedAt = performance.now();
@@ -80,7 +83,8 @@ export class Poller {
     if (this.#loggedAt !== undefined) this.#endpoint.logger.info(`Leasing from ${this.#endpoint.name} has resumed.`);
     this.#loggedAt = undefined;
     const now = performance.now();
-    return page.items.map((item) => new Lease(this.#endpoint, item, requestedAt, now));
+    const shared = page.items.length > 0 ? this.keeper?.watch(page.items, requestedAt) : undefined;
+    return page.items.map((item, index) => new Lease(this.#endpoint, item, requestedAt, now).share(shared, index));
   }
 
   async #recover(error: unknown): Promise<void> {

@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { availableParallelism, hostname } from 'node:os';
 import { checkInteger, checkOptions, invalid, YEAR_MS } from '../checks.js';
-import type { Endpoint } from '../endpoint.js';
 import { Pool } from '../isolation/pool.js';
 import { Dispatcher } from './dispatcher.js';
 import type { Executor } from './executor.js';
@@ -9,6 +8,7 @@ import { LocalHandlers } from './handlers.js';
 import { Hooks, type Listener, type Middleware, type WorkerEvents } from './hooks.js';
 import type { Handlers } from './job.js';
 import { stopOnSignal } from './shutdown.js';
+import type { Endpoints } from './sources.js';
 
 export interface WorkerOptions {
   /** The number of jobs that run at a time. The default is 1, or the number of processors for handlers in a module. */
@@ -29,7 +29,7 @@ export interface WorkerOptions {
   handleSignals?: boolean;
 }
 
-/** Runs a queue's jobs until it is stopped. `Queue.work` creates it. */
+/** Runs the jobs of one or more queues until it is stopped. `Queue.work` creates it. */
 export class Worker {
   readonly name: string;
   /**
@@ -42,7 +42,7 @@ export class Worker {
   readonly #drainTimeoutMs: number;
 
   /** @internal */
-  constructor(endpoint: Endpoint, handlers: Handlers | string | URL, options: WorkerOptions) {
+  constructor(endpoints: Endpoints, handlers: Handlers | string | URL, options: WorkerOptions) {
     checkOptions(options, [
       'concurrency',
       'isolation',
@@ -58,12 +58,13 @@ export class Worker {
     checkInteger('timeoutMs', timeoutMs, 0, YEAR_MS);
     checkInteger('drainTimeoutMs', drainTimeoutMs, 0, YEAR_MS);
     checkInteger('prefetch', prefetch, 0, 10_000);
-    const [executor, concurrency] = executorOf(handlers, options, endpoint);
+    const [executor, concurrency] = executorOf(handlers, options, endpoints);
+    const [{ logger }] = endpoints;
     const name = options.name ?? `${hostname()}-${process.pid}-${randomUUID().slice(0, 8)}`;
     this.name = name;
     this.#drainTimeoutMs = drainTimeoutMs;
-    this.#hooks = new Hooks(endpoint.logger);
-    this.#dispatcher = new Dispatcher(endpoint, executor, this.#hooks, {
+    this.#hooks = new Hooks(logger);
+    this.#dispatcher = new Dispatcher(endpoints, executor, this.#hooks, {
       name,
       concurrency,
       prefetch,
@@ -72,14 +73,14 @@ export class Worker {
     });
     const ignoreSignals = handleSignals
       ? stopOnSignal(() => {
-          endpoint.logger.info(`Worker ${name} is finishing its running jobs. A second signal exits immediately.`);
+          logger.info(`Worker ${name} is finishing its running jobs. A second signal exits immediately.`);
           return this.stop();
         })
       : undefined;
-    endpoint.workers.add(this);
+    for (const { workers } of endpoints) workers.add(this);
     this.done = this.#dispatcher.done.finally(() => {
       ignoreSignals?.();
-      endpoint.workers.delete(this);
+      for (const { workers } of endpoints) workers.delete(this);
     });
   }
 
@@ -113,23 +114,19 @@ export class Worker {
 }
 
 /** Returns the executor, and its default concurrency. */
-function executorOf(handlers: Handlers | string | URL, options: WorkerOptions, endpoint: Endpoint): [Executor, number] {
+function executorOf(
+  handlers: Handlers | string | URL,
+  options: WorkerOptions,
+  endpoints: Endpoints,
+): [Executor, number] {
   const { isolation } = options;
-  const { logger } = endpoint;
+  const [{ logger }] = endpoints;
   if (typeof handlers !== 'string' && !(handlers instanceof URL)) {
     if (isolation !== undefined)
       throw invalid('handlers', handlers, "a module's path or URL, because isolation is set");
     return [new LocalHandlers(handlers, logger), options.concurrency ?? 1];
   }
   const size = options.concurrency ?? availableParallelism();
-  return [
-    new Pool({
-      module: handlers,
-      isolation: isolation ?? 'process',
-      size,
-      encodes: endpoint.encoder !== undefined,
-      logger,
-    }),
-    size,
-  ];
+  const encodes = endpoints.some(({ encoder }) => encoder);
+  return [new Pool({ module: handlers, isolation: isolation ?? 'process', size, encodes, logger }), size];
 }

@@ -1,6 +1,6 @@
 // Never runs. It compiles only if the package's declarations accept and reject these calls.
 
-import type { Queue } from 'gq-jobs';
+import { Queue } from 'gq-jobs';
 
 interface Jobs {
   resize: { payload: { width: number }; result: string };
@@ -9,6 +9,8 @@ interface Jobs {
 
 export async function declarations(queue: Queue<Jobs>): Promise<string> {
   queue.work({ resize: async ({ payload }) => payload.width.toFixed(), cleanup: async () => {} });
+  Queue.work<Jobs>([queue, new Queue()], { resize: ({ payload }) => payload.width.toFixed() });
+  Queue.work([queue], { other: ({ payload }) => payload.anything });
   await queue.enqueue('cleanup');
   await queue.enqueueMany([{ type: 'cleanup' }, { type: 'resize', payload: { width: 1 }, priority: 2 }]);
   await queue.schedules.put('nightly', { cron: '0 3 * * *', type: 'cleanup', skipIfOpen: true });
