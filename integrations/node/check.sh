@@ -53,7 +53,7 @@ cp -R "$GQ_ROOT/integrations/node/test/." "$work"
 cd "$work"
 npm install --silent "$tarball"
 node -e 'require("gq-jobs")' # while its optional dependency is absent
-ln -s "$GQ_ROOT/node_modules/@opentelemetry" node_modules
+ln -s "$GQ_ROOT"/node_modules/{@opentelemetry,signal-exit} node_modules
 "$GQ_ROOT/node_modules/.bin/tsc" --typeRoots "$GQ_ROOT/node_modules/@types"
 
 for part in "${parts[@]}"; do

@@ -45,17 +45,22 @@ export class Endpoint {
     return this.#transport.send(request);
   }
 
+  deadline(since = performance.now()): number {
+    return this.#transport.deadline(since);
+  }
+
   /** Creates the queue only after a request has missed it, so that using one needs no permission to create it. */
   async sendOrCreate<Response>(request: Request): Promise<Response> {
+    const { deadline = this.deadline(), signal } = request;
     for (let creations = 0; ; creations++) {
       try {
-        return await this.send(request);
+        return await this.send({ ...request, deadline });
       } catch (error) {
         if (!this.#creates || creations === CREATIONS_MAX || !hasCode(error, 'UNKNOWN_QUEUE', 'UNKNOWN_TOPIC')) {
           throw error;
         }
       }
-      this.#creation ??= this.#create(PARTITIONS).finally(() => {
+      this.#creation ??= this.#create({ deadline, signal }, PARTITIONS).finally(() => {
         this.#creation = undefined;
       });
       await this.#creation;
@@ -82,14 +87,14 @@ export class Endpoint {
     return this.#transport.close();
   }
 
-  async #create(partitions?: number): Promise<void> {
+  async #create(limits: Pick<Request, 'deadline' | 'signal'>, partitions?: number): Promise<void> {
     try {
       const body = JSON.stringify({ jobs: true, partitions });
-      const queue: wire.Queue = await this.send({ method: 'PUT', path: this.path, body, timeoutMs: 20_000 });
+      const queue: wire.Queue = await this.send({ method: 'PUT', path: this.path, body, timeoutMs: 20_000, ...limits });
       this.logger.info(`Created the job queue ${this.name} with ${queue.partitions} partitions.`);
     } catch (error) {
       // The topic of a deleted queue keeps its own number of partitions.
-      if (partitions !== undefined && hasCode(error, 'TOPIC_EXISTS')) return this.#create();
+      if (partitions !== undefined && hasCode(error, 'TOPIC_EXISTS')) return this.#create(limits);
       if (hasCode(error, 'UNAUTHORIZED')) {
         const advice = `Create it with: gq-admin create-queue ${this.name} --jobs --partitions ${PARTITIONS}`;
         throw new GqError(error.code, `The queue does not exist. ${error.message} ${advice}`, error);

@@ -17,7 +17,11 @@ export class Enqueuer {
   constructor(endpoint: Endpoint) {
     this.#endpoint = endpoint;
     const path = `${endpoint.path}/enqueue`;
-    this.#batcher = new Batcher((body) => endpoint.sendOrCreate({ method: 'POST', path, body }), 1);
+    this.#batcher = new Batcher(
+      (body, deadline) => endpoint.sendOrCreate({ method: 'POST', path, body, deadline }),
+      1,
+      (since) => endpoint.deadline(since),
+    );
   }
 
   async one<Result>(type: string, payload: unknown, options: EnqueueOptions = {}): Promise<EnqueuedJob<Result>> {

@@ -113,6 +113,11 @@ export function hasCode(error: unknown, ...codes: string[]): error is GqError {
   return error instanceof GqError && codes.includes(error.code);
 }
 
+/** @internal */
+export function isOutage(error: unknown): error is GqError {
+  return error instanceof GqError && error.retriable;
+}
+
 /** @internal Returns what a handler requests with this error. It never throws, whatever the handler threw. */
 export function retryOf(error: unknown): { retry?: false; delay_ms?: number } {
   try {

@@ -9,7 +9,6 @@ import {
   TimeoutError,
 } from './errors.js';
 import { type JobStatus, statusOf } from './status.js';
-import { RESPONSE_MS } from './transport.js';
 import type * as wire from './wire.js';
 
 export interface ResultOptions {
@@ -37,7 +36,7 @@ export class JobHandle<Result = unknown> {
 
   /** Returns undefined if the queue does not know the job. */
   async status(): Promise<JobStatus<Result> | undefined> {
-    return this.#endpoint.jobCalls.run(() => this.#get(0)).catch(ignoreNotFound);
+    return this.#endpoint.jobCalls.run((since) => this.#get(since, 0)).catch(ignoreNotFound);
   }
 
   /** Waits until the job has ended. Rejects with `JobFailedError`, `JobCancelledError`, `ResultDroppedError` or `TimeoutError`. */
@@ -81,7 +80,8 @@ export class JobHandle<Result = unknown> {
   async #awaitResult(signal: AbortSignal): Promise<Result> {
     const { jobWaits } = this.#endpoint;
     for (;;) {
-      const job = await jobWaits.run(() => this.#get(jobWaits.contended ? CONTENDED_WAIT_MS : WAIT_MS, signal), signal);
+      const get = (since: number) => this.#get(since, jobWaits.contended ? CONTENDED_WAIT_MS : WAIT_MS, signal);
+      const job = await jobWaits.run(get, signal);
       if (job.resultDropped || job.state === 'ended') {
         const reason = job.resultDroppedReason ? `: ${job.resultDroppedReason}` : "; see its worker's log.";
         throw new ResultDroppedError(`Job ${this.id} has ended, but its result was not stored${reason}`);
@@ -92,11 +92,11 @@ export class JobHandle<Result = unknown> {
     }
   }
 
-  async #get(waitMs: number, signal?: AbortSignal): Promise<JobStatus<Result>> {
+  async #get(since: number, waitMs: number, signal?: AbortSignal): Promise<JobStatus<Result>> {
     const query = { key: this.key, wait_ms: waitMs };
-    const timeoutMs = waitMs + RESPONSE_MS;
+    const deadline = this.#endpoint.deadline(since);
     return statusOf(
-      await this.#endpoint.send<wire.Job>({ method: 'GET', path: this.#path(), query, timeoutMs, signal }),
+      await this.#endpoint.send<wire.Job>({ method: 'GET', path: this.#path(), query, waitMs, deadline, signal }),
       this.#endpoint.encoder,
     );
   }
@@ -104,7 +104,9 @@ export class JobHandle<Result = unknown> {
   async #change(action: string, atMostOnce: boolean): Promise<void> {
     const path = `${this.#path()}/${action}`;
     const query = { key: this.key };
-    await this.#endpoint.jobCalls.run(() => this.#endpoint.send({ method: 'POST', path, query, atMostOnce }));
+    await this.#endpoint.jobCalls.run((since) =>
+      this.#endpoint.send({ method: 'POST', path, query, atMostOnce, deadline: this.#endpoint.deadline(since) }),
+    );
   }
 
   #path(): string {

@@ -1,7 +1,10 @@
+import { isOutage } from './errors.js';
+
 /** Runs a limited number of tasks at a time, in the order of the calls. */
 export class Limiter {
   readonly #waiting = new Set<() => void>();
   #free: number;
+  #respondedAt = 0;
 
   constructor(tasksMax: number) {
     this.#free = tasksMax;
@@ -11,12 +14,19 @@ export class Limiter {
     return this.#waiting.size > 0;
   }
 
-  async run<Value>(task: () => Promise<Value>, signal?: AbortSignal): Promise<Value> {
+  /** The task receives the start of its time, which excludes the wait behind requests that a broker has answered. */
+  async run<Value>(task: (since: number) => Promise<Value>, signal?: AbortSignal): Promise<Value> {
     signal?.throwIfAborted();
+    const calledAt = performance.now();
     if (this.#free > 0) this.#free--;
     else await this.#turn(signal);
     try {
-      return await task();
+      const value = await task(Math.max(calledAt, this.#respondedAt));
+      this.#respondedAt = performance.now();
+      return value;
+    } catch (error) {
+      if (!isOutage(error) && !signal?.aborted) this.#respondedAt = performance.now();
+      throw error;
     } finally {
       const [next] = this.#waiting;
       if (next) next();

@@ -16,7 +16,7 @@ export interface QueueOptions {
   /** A file with the token, which is read at least every 5 seconds. The default is `GQ_TOKEN_FILE`. */
   tokenFile?: string;
   tls?: TlsOptions;
-  /** How long a call is retried during an outage. The default is 30,000. */
+  /** The time after which a call fails during an outage; with 0, it tries each broker once. The default is 30,000. */
   retryForMs?: number;
   /** Whether to create a missing queue. The default is true. */
   create?: boolean;

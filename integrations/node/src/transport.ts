@@ -10,11 +10,14 @@ export interface Request {
   method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   path: string;
   query?: Record<string, string | number | undefined>;
-  /** JSON text. */
-  body?: string;
+  /** JSON text, or a function that returns it for each attempt. */
+  body?: string | (() => string);
   /** How long one broker may take before the next one is tried. */
   timeoutMs?: number;
-  retryForMs?: number;
+  /** How long a long poll waits, which extends the timeout and the deadline. */
+  waitMs?: number;
+  /** A value of `performance.now()`, or Infinity to try each broker once. The default is that of a call made now. */
+  deadline?: number;
   /** Set if a repetition is harmful after an attempt that may have taken effect. */
   atMostOnce?: boolean;
   signal?: AbortSignal;
@@ -23,6 +26,8 @@ export interface Request {
 /** Answers the requests of one queue. */
 export interface Sender {
   send<Response>(request: Request): Promise<Response>;
+  /** Returns the deadline of a call whose time began then. */
+  deadline(since: number): number;
   close(): Promise<void>;
   /** Absent if no other thread can reach the queue. */
   route?(): Route;
@@ -56,6 +61,12 @@ const HEADERS = {
 const NOT_SENT = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT)$/;
 const TLS_FAILURE = /CERT|^ERR_SSL_|^ERR_OSSL_|^UNABLE_TO_/;
 
+interface Limits {
+  timeoutMs: number;
+  endsAt: number;
+  signal: AbortSignal | undefined;
+}
+
 type Outcome = { value: unknown } | { error: GqError };
 
 /** Sends requests to one broker for as long as it responds, and then to the next. Idle connections are unreferenced. */
@@ -82,19 +93,29 @@ export class Transport implements Sender {
     };
   }
 
-  /** Tries every broker at least once, however short the retry period is. */
+  deadline(since: number): number {
+    const { retryForMs } = this.#settings;
+    return retryForMs === 0 ? Infinity : since + retryForMs;
+  }
+
   async send<Response>(request: Request): Promise<Response> {
-    const { urls, retryForMs } = this.#settings;
-    const deadline = performance.now() + (request.retryForMs ?? retryForMs);
+    const { urls } = this.#settings;
+    const { deadline = this.deadline(performance.now()), waitMs = 0 } = request;
     const errors = new Map<number, GqError>();
     let outcomeUnknown = false;
     let index = this.#current;
     for (let attempt = 1; ; attempt++) {
-      const outcome = await this.#attempt(urls[index] as URL, request);
+      const now = performance.now();
+      if (now >= deadline) throw summary(errors.size > 0 ? [...errors.values()] : [expired(false)], outcomeUnknown);
+      // A silent broker must leave time for those that have not been tried.
+      const shares = request.atMostOnce ? 1 : Math.max(1, urls.length - errors.size);
+      const endsAt = now + waitMs + (deadline - now) / shares;
+      const outcome = await this.#attempt(urls[index] as URL, request, endsAt);
       if ('value' in outcome) return outcome.value as Response;
       const { error } = outcome;
       outcomeUnknown ||= error.outcomeUnknown;
-      errors.set(index, error);
+      // An attempt that the deadline has cut short reveals less than the previous one.
+      if (!errors.has(index) || performance.now() < deadline - 1) errors.set(index, error);
       if ((!error.retriable && error.code !== 'TLS_FAILED') || (outcomeUnknown && request.atMostOnce)) {
         throw summary([error], outcomeUnknown);
       }
@@ -108,8 +129,9 @@ export class Transport implements Sender {
       if (stays || attempt % urls.length === 0) {
         const backoffMs = Math.min(BACKOFF_MS_MAX, 25 * 2 ** (attempt / urls.length)) * (0.5 + Math.random() / 2);
         const pauseMs = Math.max(error.retryAfterMs, backoffMs);
-        const failures = stays ? [error] : [...errors.values()];
-        if (performance.now() + pauseMs > deadline || !failures.some(({ retriable }) => retriable)) {
+        const failures = stays ? [errors.get(index) ?? error] : [...errors.values()];
+        const ends = deadline === Infinity || performance.now() + pauseMs > deadline;
+        if (ends || !failures.some(({ retriable }) => retriable)) {
           throw summary(failures, outcomeUnknown);
         }
         await sleep(pauseMs, undefined, { signal: request.signal }).catch(() => request.signal?.throwIfAborted());
@@ -123,9 +145,16 @@ export class Transport implements Sender {
     return this.#agent.destroy();
   }
 
-  async #attempt(url: URL, request: Request): Promise<Outcome> {
+  async #attempt(url: URL, request: Request, endsAt: number): Promise<Outcome> {
+    const limits = {
+      timeoutMs: (request.timeoutMs ?? RESPONSE_MS) + (request.waitMs ?? 0),
+      endsAt,
+      signal: request.signal,
+    };
+    const exchange = (token?: string) =>
+      within(limits, (signal) => this.#exchange(url, request, token && `Bearer ${token}`, signal));
     try {
-      return { value: await this.#withToken(request, (token) => this.#timedExchange(url, request, token)) };
+      return { value: await this.#withToken(limits, exchange) };
     } catch (error) {
       request.signal?.throwIfAborted();
       return { error: error instanceof GqError ? error : this.#connectionError(url, error) };
@@ -133,11 +162,11 @@ export class Transport implements Sender {
   }
 
   /** Repeats the exchange once if the broker rejects the token, and the source then has another one. */
-  async #withToken(request: Request, exchange: (token?: string) => Promise<unknown>): Promise<unknown> {
+  async #withToken(limits: Limits, exchange: (token?: string) => Promise<unknown>): Promise<unknown> {
     const tokens = this.#settings.token;
     if (typeof tokens !== 'object') return exchange(tokens);
     const next = () =>
-      within(request, () => tokens.get()).catch((error) => {
+      within(limits, () => tokens.get()).catch((error) => {
         throw error instanceof GqError ? error : noToken(messageOf(error));
       });
     const token = await next();
@@ -154,10 +183,6 @@ export class Transport implements Sender {
       });
   }
 
-  #timedExchange(url: URL, request: Request, token: string | undefined): Promise<unknown> {
-    return within(request, (signal) => this.#exchange(url, request, token && `Bearer ${token}`, signal));
-  }
-
   async #exchange(
     url: URL,
     request: Request,
@@ -169,17 +194,16 @@ export class Transport implements Sender {
       path: `${url.pathname.replace(/\/$/, '')}/api/v1${request.path}${queryOf(request)}`,
       method: request.method,
       headers: { ...HEADERS, authorization },
-      body: request.body,
+      body: typeof request.body === 'function' ? request.body() : request.body,
       signal,
     });
     const text = await body.text();
     const type = String(headers['content-type']);
     if (statusCode === 204) return undefined;
-    if (statusCode < 300 && type.startsWith('application/json')) return JSON.parse(text);
+    const json = /^application\/(problem\+)?json/.test(type) ? jsonOf(text) : undefined;
+    if (statusCode < 300 && json) return json;
     const retryAfterMs = Number(headers['retry-after']) * 1_000 || 0;
-    throw type.startsWith('application/problem+json')
-      ? errorOf(JSON.parse(text), retryAfterMs)
-      : foreignError(url, statusCode, retryAfterMs);
+    throw isProblem(json) ? errorOf(json, retryAfterMs) : foreignError(url, statusCode, retryAfterMs);
   }
 
   #connectionError(url: URL, cause: unknown): GqError {
@@ -192,12 +216,12 @@ export class Transport implements Sender {
   }
 }
 
-/** Applies the request's timeout and signal. Neither the wait for a token nor undici's connection attempt observes one. */
-async function within<Value>(request: Request, step: (signal: AbortSignal) => Promise<Value>): Promise<Value> {
-  request.signal?.throwIfAborted();
-  const timeoutMs = request.timeoutMs ?? RESPONSE_MS;
+/** Applies the limits. Neither the wait for a token nor undici's connection attempt observes one. */
+async function within<Value>(limits: Limits, step: (signal: AbortSignal) => Promise<Value>): Promise<Value> {
+  limits.signal?.throwIfAborted();
+  const timeoutMs = Math.max(0, Math.ceil(Math.min(limits.timeoutMs, limits.endsAt - performance.now())));
   const controller = new AbortController();
-  const abort = () => controller.abort(request.signal?.reason);
+  const abort = () => controller.abort(limits.signal?.reason);
   const dueAt = performance.now() + timeoutMs;
   const expire = () => controller.abort(new Error(`no response within ${timeoutMs} ms`));
   let timer = setTimeout(() => {
@@ -205,7 +229,7 @@ async function within<Value>(request: Request, step: (signal: AbortSignal) => Pr
     if (performance.now() - dueAt > LATE_MS) timer = setTimeout(expire, LATE_MS);
     else expire();
   }, timeoutMs);
-  request.signal?.addEventListener('abort', abort);
+  limits.signal?.addEventListener('abort', abort);
   const aborted = new Promise<never>((_, reject) => {
     controller.signal.addEventListener('abort', () => reject(controller.signal.reason));
   });
@@ -213,8 +237,29 @@ async function within<Value>(request: Request, step: (signal: AbortSignal) => Pr
     return await Promise.race([step(controller.signal), aborted]);
   } finally {
     clearTimeout(timer);
-    request.signal?.removeEventListener('abort', abort);
+    limits.signal?.removeEventListener('abort', abort);
   }
+}
+
+export function expired(outcomeUnknown: boolean): GqError {
+  return new GqError('CONNECTION_FAILED', 'No broker has responded within retryForMs.', {
+    retriable: true,
+    outcomeUnknown,
+  });
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Gateways send problem documents too, with other fields. */
+function isProblem(json: unknown): json is wire.Problem {
+  const { name, detail, retriable } = Object(json);
+  return typeof name === 'string' && typeof detail === 'string' && typeof retriable === 'boolean';
 }
 
 export function errorOf(problem: wire.Problem, retryAfterMs = 0): GqError {
@@ -236,16 +281,22 @@ function isTransient({ name, retriable, outcome_unknown }: wire.Problem): boolea
 
 /** The response of a proxy, or of a server that is no broker. */
 function foreignError(url: URL, status: number, retryAfterMs: number): GqError {
-  return new GqError('BAD_RESPONSE', `${url.origin}: HTTP ${status}, which is not a response of gq's REST API.`, {
-    status,
-    retriable: status === 429 || status >= 500,
-    outcomeUnknown: status >= 500,
-    retryAfterMs,
-  });
+  const fault = status >= 500 && status !== 501 && status !== 505;
+  const advice =
+    status === 413 ? "Raise the proxy's limit on the size of a request." : 'Check the option urls or GQ_HTTP_URL.';
+  return new GqError(
+    'BAD_RESPONSE',
+    `${url.origin}: HTTP ${status}, which is not a response of gq's REST API. ${advice}`,
+    {
+      status,
+      retriable: status === 408 || status === 429 || fault,
+      outcomeUnknown: fault,
+      retryAfterMs,
+    },
+  );
 }
 
 const ADVICE: Record<string, string> = {
-  BAD_RESPONSE: 'Check the option urls or GQ_HTTP_URL.',
   CONNECTION_FAILED: 'Check that a broker is running, and the option urls or GQ_HTTP_URL, which needs https for TLS.',
   LOGIN_EXPIRED: 'A fixed token is not refreshed, so use the option tokenFile, GQ_TOKEN_FILE or a token function.',
   TLS_FAILED: 'Check the option tls or GQ_TLS_CA, and that the listener uses TLS.',

@@ -39,6 +39,29 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.equal((await waiting?.status())?.state, 'pending');
   });
 
+  test("exits after a signal beside signal-exit's listener", async (t) => {
+    const queue = await newQueue(t);
+    await queue.enqueue('double', 1);
+    const worker = spawnWorker(URL, queue.name, { listens: true, host: 'passive' });
+    t.after(() => worker.kill());
+    await worker.printed('started');
+    worker.child.kill('SIGTERM');
+    await worker.printed('cleaned up');
+    assert.equal(await worker.exited, 0);
+  });
+
+  test("lets the application's listener raise the signal again", async (t) => {
+    const queue = await newQueue(t);
+    await queue.enqueue('untilFile', queue.name);
+    const worker = spawnWorker(URL, queue.name, { listens: true, host: 'raises' });
+    t.after(() => worker.kill());
+    await worker.printed('started');
+    worker.child.kill('SIGTERM');
+    await worker.printed('is finishing');
+    writeFileSync(queue.name, '');
+    assert.equal(await eventually(() => worker.child.signalCode), 'SIGTERM');
+  });
+
   test('receives only its types and tags, with the fields of the job', async (t) => {
     const queue = await newQueue(t);
     const others = await queue.enqueueMany([{ type: 'constructor' }, { type: 'a', tags: ['tpu'] }]);

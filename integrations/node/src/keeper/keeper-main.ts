@@ -1,6 +1,7 @@
 // The thread that looks after leases which their worker has neglected, as it does while a handler blocks its event loop.
 // It sends no request as long as the worker renews and releases in time.
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';
 import type { Route, Transport } from '../transport.js';
 import type * as wire from '../wire.js';
@@ -17,6 +18,7 @@ interface Watched {
 }
 
 const TICK_MS = 100;
+const PAUSE_MS = 200;
 /** Longer than a worker lets a job wait for a slot. */
 const HOLD_MS = 2_000;
 /** An endless loop must not hold jobs for ever. */
@@ -61,7 +63,7 @@ class Ward {
       });
       this.#releases = this.#releases.filter((_, index) => index >= releases.length || !done(due.length + index));
     } catch {
-      // The next tick tries again, and the worker reports a lease that is lost.
+      await sleep(PAUSE_MS); // the worker reports the failure, or the loss of the lease
     }
     this.#sending = false;
   }

@@ -29,6 +29,10 @@ export class MemoryBroker implements Sender {
     return (await this.#route(request)) as Response;
   }
 
+  deadline(): number {
+    return Infinity;
+  }
+
   async close(): Promise<void> {
     this.#closed = true;
   }
@@ -67,7 +71,7 @@ export class MemoryBroker implements Sender {
   #route({ method, path, query = {}, body = '{}' }: Request): unknown {
     const { store } = this;
     const [resource = '', name = '', action = ''] = path.split('/').slice(3).map(decodeURIComponent);
-    const sent = JSON.parse(body);
+    const sent = JSON.parse(typeof body === 'function' ? body() : body);
     if (resource === 'leases') return this.#lease(sent);
     // The waiters resume after this call has made its change.
     if (method !== 'GET') this.#notify();

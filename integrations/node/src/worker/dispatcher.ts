@@ -20,6 +20,8 @@ const TICK_MS = 100;
 const TURN_MS = 10;
 /** How long a job may wait for a slot before it is released to other workers. */
 const HOLD_MS = 1_000;
+/** The time after the drain timeout in which handlers are stopped, and their jobs returned to the queue. */
+const WIND_UP_MS = 3_000;
 const PROGRESS_MS = 500;
 
 /**
@@ -45,6 +47,7 @@ export class Dispatcher {
   #suspect: { lease: Lease; started: boolean } | undefined;
   #turnEndsAt: number | undefined;
   #drainEndsAt: number | undefined;
+  #windUpEndsAt: number | undefined;
   #failure: unknown;
   #finish = () => {};
 
@@ -107,7 +110,11 @@ export class Dispatcher {
   }
 
   #drain(now: number, endsAt: number): void {
-    if (now >= endsAt) this.#runner.releaseAll();
+    if (now >= endsAt) {
+      this.#runner.releaseAll();
+      this.#windUpEndsAt ??= now + WIND_UP_MS; // later than the timeout if a handler has blocked the event loop
+    }
+    if (now >= (this.#windUpEndsAt ?? Infinity)) this.#sources.abandon();
     if (this.#runner.drained(now) && this.#sources.quiet) {
       clearInterval(this.#ticker);
       this.#sources.close();

@@ -3,7 +3,6 @@ import { ITEMS_MAX } from '../batcher.js';
 import type { Endpoint } from '../endpoint.js';
 import { GqError, hasCode, messageOf } from '../errors.js';
 import type { Keeper } from '../keeper/keeper.js';
-import { RESPONSE_MS } from '../transport.js';
 import type * as wire from '../wire.js';
 import { Lease } from './lease.js';
 
@@ -24,13 +23,15 @@ export class Poller {
   readonly #endpoint: Endpoint;
   readonly #identity: () => Identity;
   readonly #stopped = new AbortController();
+  readonly #abandoned: AbortSignal;
   #succeeded = false;
   #loggedAt: number | undefined;
   #polls = 0;
   /** The number of jobs that the polls in flight may return. */
   requested = 0;
 
-  constructor(endpoint: Endpoint, identity: () => Identity) {
+  constructor(endpoint: Endpoint, identity: () => Identity, abandoned: AbortSignal) {
+    this.#abandoned = abandoned;
     this.#endpoint = endpoint;
     this.#identity = identity;
     this.keeper = endpoint.newKeeper();
@@ -71,8 +72,9 @@ export class Poller {
       method: 'POST' as const,
       path: `${this.#endpoint.path}/leases`,
       body: JSON.stringify({ ...this.#identity(), max, wait_ms: waitMs }),
-      timeoutMs: waitMs + RESPONSE_MS,
-      retryForMs: 0,
+      waitMs,
+      deadline: Infinity,
+      signal: this.#abandoned,
     };
     const requestedAt = performance.now();
     // A running worker must not bring back a queue that an operator has deleted.
@@ -88,6 +90,7 @@ export class Poller {
   }
 
   async #recover(error: unknown): Promise<void> {
+    if (this.#abandoned.aborted) return;
     const outage = (error instanceof GqError && error.retriable) || hasCode(error, 'UNKNOWN_QUEUE');
     if (!outage && !this.#succeeded) throw error;
     const now = performance.now();

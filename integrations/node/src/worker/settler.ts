@@ -28,11 +28,14 @@ export class Settler {
   readonly #endpoint: Endpoint;
   readonly #outcomes: Batcher<wire.SettlementOutcome>;
   readonly #renewals: Batcher<wire.SettlementOutcome>;
+  readonly #abandoned: AbortSignal;
   #leaseMs = Infinity;
   #padsUntil = 0;
   unsettled = 0;
 
-  constructor(endpoint: Endpoint) {
+  /** @param abandoned ends all requests and retries */
+  constructor(endpoint: Endpoint, abandoned: AbortSignal) {
+    this.#abandoned = abandoned;
     this.#endpoint = endpoint;
     this.#outcomes = new Batcher((body) => this.#send(body, RESPONSE_MS), 2);
     this.#renewals = new Batcher((body) => this.#send(body, renewalTimeoutMs(this.#leaseMs)), 2);
@@ -54,6 +57,17 @@ export class Settler {
         if (error) throw errorOf(error);
         break;
       } catch (error) {
+        if (
+          error instanceof GqError &&
+          error.status === 413 &&
+          'complete' in settlement &&
+          'result' in settlement.complete
+        ) {
+          // The job would otherwise run again, with the same result.
+          settlement = { complete: { result_dropped: 'a proxy rejected it as too large (HTTP 413)' } };
+          this.#endpoint.logger.warn(`Job ${lease.jobId} has completed, but its result is dropped: ${error.message}`);
+          continue;
+        }
         if (!isTransient(error) || performance.now() > deadline) {
           // A repetition finds the lease gone if the first request took effect.
           const expected = 'release' in settlement || (!first && hasCode(error, 'LEASE_LOST'));
@@ -64,7 +78,8 @@ export class Settler {
             );
           break;
         }
-        await sleep(Math.max(RETRY_MS, Math.min(error.retryAfterMs, PATIENCE_MS_MIN)));
+        const pauseMs = Math.max(RETRY_MS, Math.min(error.retryAfterMs, PATIENCE_MS_MIN));
+        await sleep(pauseMs, undefined, { signal: this.#abandoned }).catch(() => undefined);
       }
     }
     this.unsettled--;
@@ -102,9 +117,9 @@ export class Settler {
     });
   }
 
-  #send(body: string, timeoutMs: number): Promise<wire.Page<wire.SettlementOutcome>> {
+  #send(body: () => string, timeoutMs: number): Promise<wire.Page<wire.SettlementOutcome>> {
     const path = `${this.#endpoint.path}/settlements`;
-    return this.#endpoint.send({ method: 'POST', path, body, timeoutMs, retryForMs: 0 });
+    return this.#endpoint.send({ method: 'POST', path, body, timeoutMs, deadline: Infinity, signal: this.#abandoned });
   }
 }
 

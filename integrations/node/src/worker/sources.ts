@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Endpoint } from '../endpoint.js';
 import type { Lease } from './lease.js';
 import { type Identity, Poller } from './poller.js';
@@ -21,11 +22,14 @@ export class Sources {
   /** The pollers whose last poll returned jobs. */
   readonly #busy = new Set<Poller>();
   readonly #settlers: Map<Endpoint, Settler>;
+  readonly #abandoned = new AbortController();
   readonly #listener: SourcesListener;
 
   constructor(endpoints: Endpoints, identity: () => Identity, listener: SourcesListener) {
-    this.#pollers = endpoints.map((endpoint) => new Poller(endpoint, identity));
-    this.#settlers = new Map(endpoints.map((endpoint) => [endpoint, new Settler(endpoint)]));
+    const { signal } = this.#abandoned;
+    setMaxListeners(0, signal);
+    this.#pollers = endpoints.map((endpoint) => new Poller(endpoint, identity, signal));
+    this.#settlers = new Map(endpoints.map((endpoint) => [endpoint, new Settler(endpoint, signal)]));
     this.#listener = listener;
   }
 
@@ -80,7 +84,13 @@ export class Sources {
     for (const poller of this.#pollers) poller.stop();
   }
 
+  /** Ends all requests. The leases that they concern expire. */
+  abandon(): void {
+    this.#abandoned.abort(new Error('No broker has responded within drainTimeoutMs.'));
+  }
+
   close(): void {
+    this.abandon();
     for (const { keeper } of this.#pollers) keeper?.close();
   }
 

@@ -4,8 +4,9 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue } from 'gq-jobs';
+import { onExit } from 'signal-exit';
 
-const { listens, module, ...options } = JSON.parse(String(process.argv[3]));
+const { listens, module, host, ...options } = JSON.parse(String(process.argv[3]));
 if (listens) createServer().listen(0, '127.0.0.1');
 
 const worker = new Queue(process.argv[2]).work(
@@ -38,5 +39,12 @@ const worker = new Queue(process.argv[2]).work(
   },
   options,
 );
+if (host === 'passive') onExit(() => console.log('cleaned up'));
+if (host === 'raises') {
+  process.once('SIGTERM', async () => {
+    await worker.stop();
+    process.kill(process.pid, 'SIGTERM');
+  });
+}
 await worker.done;
 console.log('stopped');
