@@ -53,8 +53,8 @@ cp -R "$GQ_ROOT/integrations/node/test/." "$work"
 cd "$work"
 npm install --silent "$tarball"
 node -e 'require("gq-jobs")' # while its optional dependency is absent
-ln -s "$GQ_ROOT"/node_modules/{@opentelemetry,signal-exit} node_modules
-"$GQ_ROOT/node_modules/.bin/tsc" --typeRoots "$GQ_ROOT/node_modules/@types"
+ln -s "$GQ_ROOT"/node_modules/{@opentelemetry,@types,express,signal-exit} node_modules
+"$GQ_ROOT/node_modules/.bin/tsc"
 
 for part in "${parts[@]}"; do
   if [ "$part" = tutorial ]; then

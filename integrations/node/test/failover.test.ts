@@ -1,20 +1,13 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { collect, connect, range, rest } from './support/broker.js';
+import { leaderOf, urlOf, withCluster } from './support/cluster.js';
 import { slow } from './support/marks.js';
-import { eventually, PORT_OFFSET, run, spawnWorker } from './support/processes.js';
-
-const urlOf = (node: number) => `http://127.0.0.1:${8080 + node + PORT_OFFSET}`;
+import { eventually, spawnWorker } from './support/processes.js';
 
 slow('every acknowledged job ends with its result while a leader and a worker are killed', async (t) => {
-  await run('scripts/start-cluster.sh', ['--dir', 'cluster', '--port-offset', `${PORT_OFFSET}`]);
-  const pids = [1, 2, 3].map((node) => Number.parseInt(readFileSync(`cluster/run/broker${node}.pid`, 'utf8'), 10));
-  try {
+  await withCluster(async () => {
     await rest('PUT', '/queues/drill', { jobs: true, partitions: 6, settings: { lease_ms: 4_000 } });
-    const { items } = await rest('GET', '/partitions?topic=drill');
-    // Partition 0 has the most duties, and every client starts with its leader.
-    const leader: number = items.find(({ partition }: { partition: number }) => partition === 0).leader;
-    const urls = [leader, ...[1, 2, 3].filter((node) => node !== leader)].map(urlOf).join();
+    const { node: leader, urls, kill } = await leaderOf('drill');
     const queue = connect(t, 'drill', { urls, retryForMs: 90_000 });
     const [victim, survivor] = [
       spawnWorker(urls, 'drill', { concurrency: 10 }),
@@ -30,7 +23,7 @@ slow('every acknowledged job ends with its result while a leader and a worker ar
     };
     const producers = Promise.all(range(20).map(produce));
     await eventually(() => acknowledged.size >= 500 && victim.stdout && survivor.stdout);
-    process.kill(Number(pids[leader - 1]), 'SIGKILL');
+    kill();
     remaining = 500;
     await producers;
 
@@ -72,7 +65,5 @@ slow('every acknowledged job ends with its result while a leader and a worker ar
     const fresh = connect(t, 'drill-new', { urls, retryForMs: 2_000 });
     await assert.rejects(fresh.enqueue('double', 1), { retriable: true, message: /replicas: 3/ });
     await queue.close();
-  } finally {
-    await run('scripts/stop-cluster.sh', ['--dir', 'cluster']);
-  }
+  });
 });
