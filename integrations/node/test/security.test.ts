@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { connect, URL } from './support/broker.js';
+import { slow } from './support/marks.js';
 import { Process } from './support/processes.js';
 import { admin, allowJobs, CA, startSecuredBroker, urls } from './support/secured.js';
 
@@ -30,6 +31,17 @@ describe('an enforced broker with TLS', () => {
     await batch.enqueue('send', 'grace');
     assert.equal(await (await batch.seal('send', 'boss')).result(), 'sent to boss');
     await assert.rejects(connect(t, 'other', { urls, token, tls: { ca } }).enqueue('send'), { code: 'UNAUTHORIZED' });
+  });
+
+  slow('renews a lease with the token and the authority while the event loop is blocked', async (t) => {
+    await admin('PUT', '/queues/renders', { jobs: true, partitions: 1, settings: { lease_ms: 3_000 } });
+    await allowJobs('User:shop', 'renders');
+    const queue = connect(t, 'renders', { urls, token: () => token, tls: { ca } });
+    const job = await queue.enqueue('render', 1, { maxAttempts: 1 });
+    queue.work({ render: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10_000) });
+    assert.equal(await job.result(), 'timed-out');
+    assert.equal((await job.status())?.attempts, 1);
+    assert.deepEqual(queue.log, []);
   });
 
   test('takes its settings from the environment', async () => {

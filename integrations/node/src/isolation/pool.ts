@@ -70,7 +70,7 @@ export class Pool implements Executor {
   async close(): Promise<void> {
     this.#closed = true;
     for (const child of this.#children) child.stop();
-    // A thread that is inside a native call ends only when that returns.
+    // A thread that is inside a native call, such as execSync, ends only when that returns.
     const ended = Promise.all([...this.#children].map((child) => child.ended));
     await Promise.race([ended, sleep(1.5 * GRACE_MS, undefined, { ref: false })]);
   }
