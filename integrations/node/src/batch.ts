@@ -2,7 +2,7 @@ import { invalid } from './checks.js';
 import { type Endpoint, segment } from './endpoint.js';
 import type { Enqueuer } from './enqueuer.js';
 import { ignoreNotFound } from './errors.js';
-import { EnqueuedJob } from './job-handle.js';
+import type { EnqueuedJob } from './job-handle.js';
 import { type EnqueueOptions, encodeJob, JOB_OPTIONS, type JobOptions, type NewJob } from './new-job.js';
 import { type BatchStatus, statusOf } from './status.js';
 import type { AnyJobs, JobArguments, JobType, PayloadOf, ResultOf } from './types.js';
@@ -47,11 +47,12 @@ export class Batch<Jobs = AnyJobs> {
     type: Type,
     ...[payload, options = {}]: JobArguments<PayloadOf<Jobs, Type>, JobOptions>
   ): Promise<EnqueuedJob<ResultOf<Jobs, Type>>> {
-    const body = JSON.stringify(encodeJob(type, payload, options, JOB_OPTIONS));
+    const job = encodeJob(type, payload, options, JOB_OPTIONS, this.#endpoint.encoder);
     await Promise.all(this.#pending);
     const path = `${this.#path}/seal`;
-    const { id, created } = await this.#endpoint.sendOrCreate<wire.Enqueued>({ method: 'POST', path, body });
-    return new EnqueuedJob(this.#endpoint, id, undefined, created);
+    return this.#enqueuer.submit(job, () =>
+      this.#endpoint.sendOrCreate({ method: 'POST', path, body: JSON.stringify(job) }),
+    );
   }
 
   /** Returns undefined if the batch has no jobs and is not sealed. */
@@ -59,7 +60,7 @@ export class Batch<Jobs = AnyJobs> {
     const batch = await this.#endpoint.send<wire.Batch>({ method: 'GET', path: this.#path }).catch(ignoreNotFound);
     if (!batch) return undefined;
     const { open, completed, dead, cancelled, completion } = batch;
-    return { open, completed, dead, cancelled, completion: completion && statusOf(completion) };
+    return { open, completed, dead, cancelled, completion: completion && statusOf(completion, this.#endpoint.encoder) };
   }
 
   #member<Job extends object>(job: Job): Job & { batch: string } {

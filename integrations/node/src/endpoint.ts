@@ -1,9 +1,12 @@
 import { checkName } from './checks.js';
+import type { Encoder } from './encoder.js';
 import { GqError, hasCode } from './errors.js';
+import type { Instrumentation } from './instrumentation.js';
+import { Keeper } from './keeper/keeper.js';
 import { Limiter } from './limiter.js';
 import type { Logger } from './logger.js';
 import type { Settings } from './settings.js';
-import { type Request, Transport } from './transport.js';
+import type { Request, Sender } from './transport.js';
 import type * as wire from './wire.js';
 
 const PARTITIONS = 6;
@@ -17,18 +20,24 @@ export class Endpoint {
   readonly name: string;
   readonly path: string;
   readonly logger: Logger;
+  readonly encoder: Encoder | undefined;
+  readonly instrumentation: Instrumentation;
   readonly jobCalls = new Limiter(JOB_REQUESTS_MAX);
   /** Separate, so that long polls delay no other call. */
   readonly jobWaits = new Limiter(JOB_REQUESTS_MAX);
-  readonly #transport: Transport;
+  /** The workers that lease from the queue, until they have stopped. */
+  readonly workers = new Set<{ readonly name: string; stop(): Promise<void> }>();
+  readonly #transport: Sender;
   readonly #creates: boolean;
   #creation: Promise<void> | undefined;
 
-  constructor(name: string, settings: Settings) {
+  constructor(name: string, settings: Settings, transport: Sender) {
     this.name = name;
     this.path = `/queues/${segment('name', name)}`;
     this.logger = settings.logger;
-    this.#transport = new Transport(settings);
+    this.encoder = settings.encoder;
+    this.instrumentation = settings.instrumentation;
+    this.#transport = transport;
     this.#creates = settings.create;
   }
 
@@ -36,17 +45,22 @@ export class Endpoint {
     return this.#transport.send(request);
   }
 
+  deadline(since = performance.now()): number {
+    return this.#transport.deadline(since);
+  }
+
   /** Creates the queue only after a request has missed it, so that using one needs no permission to create it. */
   async sendOrCreate<Response>(request: Request): Promise<Response> {
+    const { deadline = this.deadline(), signal } = request;
     for (let creations = 0; ; creations++) {
       try {
-        return await this.send(request);
+        return await this.send({ ...request, deadline });
       } catch (error) {
         if (!this.#creates || creations === CREATIONS_MAX || !hasCode(error, 'UNKNOWN_QUEUE', 'UNKNOWN_TOPIC')) {
           throw error;
         }
       }
-      this.#creation ??= this.#create(PARTITIONS).finally(() => {
+      this.#creation ??= this.#create({ deadline, signal }, PARTITIONS).finally(() => {
         this.#creation = undefined;
       });
       await this.#creation;
@@ -63,18 +77,24 @@ export class Endpoint {
     } while (after !== undefined);
   }
 
+  /** Returns undefined if the queue's leases cannot expire. */
+  newKeeper(): Keeper | undefined {
+    const route = this.#transport.route?.bind(this.#transport);
+    return route && new Keeper(this.path, route, this.logger);
+  }
+
   close(): Promise<void> {
     return this.#transport.close();
   }
 
-  async #create(partitions?: number): Promise<void> {
+  async #create(limits: Pick<Request, 'deadline' | 'signal'>, partitions?: number): Promise<void> {
     try {
       const body = JSON.stringify({ jobs: true, partitions });
-      const queue: wire.Queue = await this.send({ method: 'PUT', path: this.path, body, timeoutMs: 20_000 });
+      const queue: wire.Queue = await this.send({ method: 'PUT', path: this.path, body, timeoutMs: 20_000, ...limits });
       this.logger.info(`Created the job queue ${this.name} with ${queue.partitions} partitions.`);
     } catch (error) {
       // The topic of a deleted queue keeps its own number of partitions.
-      if (partitions !== undefined && hasCode(error, 'TOPIC_EXISTS')) return this.#create();
+      if (partitions !== undefined && hasCode(error, 'TOPIC_EXISTS')) return this.#create(limits);
       if (hasCode(error, 'UNAUTHORIZED')) {
         const advice = `Create it with: gq-admin create-queue ${this.name} --jobs --partitions ${PARTITIONS}`;
         throw new GqError(error.code, `The queue does not exist. ${error.message} ${advice}`, error);

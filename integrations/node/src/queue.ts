@@ -1,14 +1,16 @@
 import { randomUUID } from 'node:crypto';
 import { Batch } from './batch.js';
-import { checkName, checkOptions } from './checks.js';
+import { checkName, checkOptions, invalid } from './checks.js';
 import { checkComplete, Endpoint } from './endpoint.js';
 import { Enqueuer } from './enqueuer.js';
 import { GqError } from './errors.js';
 import { type EnqueuedJob, JobHandle } from './job-handle.js';
 import type { EnqueueOptions, NewJob } from './new-job.js';
+import { decodeSettings, encodeSettings, type QueueSettings } from './queue-settings.js';
 import { Schedules } from './schedules.js';
-import { type QueueOptions, settingsOf } from './settings.js';
+import { connectionOf, type QueueOptions, settingsOf } from './settings.js';
 import { type JobState, type JobStatus, statusOf } from './status.js';
+import { type Sender, Transport } from './transport.js';
 import type { AnyJobs, JobArguments, JobType, PayloadOf, ResultOf } from './types.js';
 import type * as wire from './wire.js';
 import type { Handlers } from './worker/job.js';
@@ -35,14 +37,23 @@ export class Queue<Jobs = AnyJobs> {
   readonly schedules: Schedules<Jobs>;
   readonly #endpoint: Endpoint;
   readonly #enqueuer: Enqueuer;
-  readonly #workers = new Set<Worker>();
   #closed = false;
 
-  constructor(name = 'jobs', options: QueueOptions = {}) {
+  /** @param name the default is `jobs` */
+  constructor(name?: string, options?: QueueOptions);
+  /** @internal */
+  constructor(name: string, options: QueueOptions, sender: Sender);
+  constructor(name = 'jobs', options: QueueOptions = {}, sender?: Sender) {
+    const settings = settingsOf(options);
     this.name = name;
-    this.#endpoint = new Endpoint(name, settingsOf(options));
+    this.#endpoint = new Endpoint(name, settings, sender ?? new Transport(connectionOf(options, settings.logger)));
     this.#enqueuer = new Enqueuer(this.#endpoint);
     this.schedules = new Schedules(this.#endpoint);
+  }
+
+  /** @internal */
+  protected get endpoint(): Endpoint {
+    return this.#endpoint;
   }
 
   /** Resolves once the job is stored. Concurrent calls share requests, keep their order, and fail separately. */
@@ -58,12 +69,29 @@ export class Queue<Jobs = AnyJobs> {
     return this.#enqueuer.many(jobs);
   }
 
-  /** Starts a worker, which receives only the types that have a handler. */
-  work(handlers: Handlers<Jobs>, options: WorkerOptions = {}): Worker {
-    if (this.#closed) throw new GqError('CLOSED', 'The queue is closed.');
-    const worker = new Worker(this.#endpoint, handlers as Handlers, options, () => this.#workers.delete(worker));
-    this.#workers.add(worker);
-    return worker;
+  /**
+   * Starts a worker, which receives only the types that have a handler.
+   *
+   * @param handlers the handlers, or the path or URL of a module whose default export they are. Those of a module run
+   *   in child processes or threads, which are killed on a timeout or cancellation.
+   */
+  work(handlers: Handlers<Jobs> | string | URL, options: WorkerOptions = {}): Worker {
+    return Queue.work<Jobs>([this], handlers, options);
+  }
+
+  /** Starts one worker whose slots several queues share, in turns. Closing any of the queues stops it. */
+  static work<Jobs = AnyJobs>(
+    // biome-ignore lint/suspicious/noExplicitAny: each queue may declare only some of the worker's types.
+    queues: readonly Queue<any>[],
+    handlers: Handlers<Jobs> | string | URL,
+    options: WorkerOptions = {},
+  ): Worker {
+    const [first, ...others] = Array.isArray(queues) ? new Set<Queue>(queues) : [];
+    if (!first || !queues.every((queue) => queue instanceof Queue))
+      throw invalid('queues', queues, 'one or more queues');
+    if (queues.some((queue) => queue.#closed)) throw new GqError('CLOSED', 'The queue is closed.');
+    const endpoints = [first.#endpoint, ...others.map((queue) => queue.#endpoint)] as const;
+    return new Worker(endpoints, handlers as Handlers | string | URL, options);
   }
 
   /** Refers to a job without a request. The key is needed only if several jobs have the id. */
@@ -80,7 +108,8 @@ export class Queue<Jobs = AnyJobs> {
   async *list(options: ListOptions = {}): AsyncGenerator<JobStatus> {
     checkOptions(options, ['state', 'type', 'key', 'batch', 'order']);
     const query = { ...options, order: options.order ?? 'newest' };
-    for await (const job of this.#endpoint.items<wire.Job>(`${this.#endpoint.path}/jobs`, query)) yield statusOf(job);
+    for await (const job of this.#endpoint.items<wire.Job>(`${this.#endpoint.path}/jobs`, query))
+      yield statusOf(job, this.#endpoint.encoder);
   }
 
   /** Counts jobs by state. Completed and cancelled jobs are counted since the queue was created. */
@@ -98,10 +127,29 @@ export class Queue<Jobs = AnyJobs> {
     };
   }
 
+  async settings(): Promise<QueueSettings> {
+    return decodeSettings(await this.#endpoint.send({ method: 'GET', path: this.#endpoint.path }));
+  }
+
+  /** Changes the given settings for all clients of the queue, and returns all settings. It creates a missing queue. */
+  async configure(changes: Partial<QueueSettings>): Promise<QueueSettings> {
+    const body = JSON.stringify(encodeSettings(changes));
+    return decodeSettings(await this.#endpoint.sendOrCreate({ method: 'PATCH', path: this.#endpoint.path, body }));
+  }
+
+  /** Suspends the delivery to all workers, which finish the jobs that they hold. Enqueues continue. */
+  async pause(): Promise<void> {
+    await this.configure({ paused: true });
+  }
+
+  async resume(): Promise<void> {
+    await this.configure({ paused: false });
+  }
+
   /** Stops the queue's workers, waits for enqueues in flight, and closes the connections, which fails other calls. */
   async close(): Promise<void> {
     this.#closed = true;
-    await Promise.all([...this.#workers].map((worker) => worker.stop()));
+    await Promise.all([...this.#endpoint.workers].map((worker) => worker.stop()));
     await this.#enqueuer.idle();
     await this.#endpoint.close();
   }

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { checkInteger, checkOptions, invalid, TIMER_MS_MAX } from './checks.js';
+import type { Encoder } from './encoder.js';
 import { messageOf } from './errors.js';
-import type { Logger } from './logger.js';
+import type { Instrumentation } from './instrumentation.js';
+import { guarded, type Logger } from './logger.js';
 import { READ_INTERVAL_MS, tokenFileSource } from './tokens/file.js';
 import { TokenRefresher } from './tokens/refresher.js';
 import { cleanToken, type TokenSource } from './tokens/source.js';
@@ -14,12 +16,16 @@ export interface QueueOptions {
   /** A file with the token, which is read at least every 5 seconds. The default is `GQ_TOKEN_FILE`. */
   tokenFile?: string;
   tls?: TlsOptions;
-  /** How long a call is retried during an outage. The default is 30,000. */
+  /** The time after which a call fails during an outage; with 0, it tries each broker once. The default is 30,000. */
   retryForMs?: number;
   /** Whether to create a missing queue. The default is true. */
   create?: boolean;
   /** The default writes to standard error. */
   logger?: Logger;
+  /** Converts payloads and results, other than bytes, to JSON text and back. */
+  encoder?: Encoder;
+  /** Wraps each enqueue and attempt, such as `tracing()` of `gq-jobs/opentelemetry`. */
+  instrumentation?: Instrumentation;
 }
 
 /** Each value is the contents of a PEM file. */
@@ -32,24 +38,52 @@ export interface TlsOptions {
 
 /** @internal */
 export interface Settings {
+  create: boolean;
+  logger: Logger;
+  encoder: Encoder | undefined;
+  instrumentation: Instrumentation;
+}
+
+/** @internal */
+export interface Connection {
   urls: URL[];
   token: string | TokenRefresher | undefined;
   tls: { ca?: Buffer; cert?: Buffer; key?: Buffer };
   retryForMs: number;
-  create: boolean;
-  logger: Logger;
 }
 
 const DEFAULT_URLS = 'http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083';
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
-const log = (message: string) => console.error('gq: %s', message);
+
+/** @internal Applies the defaults. */
+export function settingsOf(options: QueueOptions): Settings {
+  checkOptions(options, [
+    'urls',
+    'token',
+    'tokenFile',
+    'tls',
+    'retryForMs',
+    'create',
+    'logger',
+    'encoder',
+    'instrumentation',
+  ]);
+  const { encoder } = options;
+  if (encoder !== undefined && (typeof encoder?.stringify !== 'function' || typeof encoder.parse !== 'function')) {
+    throw invalid('encoder', encoder, 'an object with the functions stringify and parse');
+  }
+  return {
+    create: options.create ?? true,
+    logger: guarded(options.logger),
+    encoder,
+    instrumentation: options.instrumentation ?? {},
+  };
+}
 
 /** @internal Applies the environment and the defaults. */
-export function settingsOf(options: QueueOptions): Settings {
-  checkOptions(options, ['urls', 'token', 'tokenFile', 'tls', 'retryForMs', 'create', 'logger']);
+export function connectionOf(options: QueueOptions, logger: Logger): Connection {
   checkInteger('retryForMs', options.retryForMs, 0, TIMER_MS_MAX);
   const urls = parseUrls(options.urls ?? (process.env.GQ_HTTP_URL || DEFAULT_URLS));
-  const logger = options.logger ?? { info: log, warn: log };
   const token = tokenOf(options, logger);
   for (const url of urls.filter(({ protocol }) => protocol === 'http:')) {
     if (options.tls) throw invalid('urls', url.origin, 'https, because the option tls is set');
@@ -62,8 +96,6 @@ export function settingsOf(options: QueueOptions): Settings {
     token,
     tls: urls.some(({ protocol }) => protocol === 'https:') ? tlsOf(options.tls ?? {}) : {},
     retryForMs: options.retryForMs ?? 30_000,
-    create: options.create ?? true,
-    logger,
   };
 }
 
@@ -72,7 +104,7 @@ export function isConfidential({ protocol, hostname }: URL): boolean {
   return protocol === 'https:' || (protocol === 'http:' && LOOPBACK.test(hostname));
 }
 
-function tokenOf({ token, tokenFile }: QueueOptions, logger: Logger): Settings['token'] {
+function tokenOf({ token, tokenFile }: QueueOptions, logger: Logger): Connection['token'] {
   if (token !== undefined && tokenFile !== undefined) throw new TypeError('Set either the option token or tokenFile.');
   if (token === undefined && tokenFile === undefined) {
     token = process.env.GQ_TOKEN || undefined;
@@ -99,7 +131,7 @@ function parseUrls(urls: string | readonly string[]): URL[] {
   });
 }
 
-function tlsOf(tls: TlsOptions): Settings['tls'] {
+function tlsOf(tls: TlsOptions): Connection['tls'] {
   checkOptions(tls, ['ca', 'cert', 'key']);
   if (!tls.cert !== !tls.key) throw new TypeError('The options tls.cert and tls.key must be set together.');
   return {

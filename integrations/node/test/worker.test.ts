@@ -5,7 +5,7 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { JobCancelledError, JobFailedError, ResultDroppedError, RetryError, TimeoutError } from 'gq-jobs';
+import { JobCancelledError, JobFailedError, Queue, ResultDroppedError, RetryError, TimeoutError } from 'gq-jobs';
 import { collect, gate, newQueue, range, rest, URL, useBroker } from './support/broker.js';
 import { slow, timing } from './support/marks.js';
 import { eventually, spawnWorker } from './support/processes.js';
@@ -39,6 +39,29 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.equal((await waiting?.status())?.state, 'pending');
   });
 
+  test("exits after a signal beside signal-exit's listener", async (t) => {
+    const queue = await newQueue(t);
+    await queue.enqueue('double', 1);
+    const worker = spawnWorker(URL, queue.name, { listens: true, host: 'passive' });
+    t.after(() => worker.kill());
+    await worker.printed('started');
+    worker.child.kill('SIGTERM');
+    await worker.printed('cleaned up');
+    assert.equal(await worker.exited, 0);
+  });
+
+  test("lets the application's listener raise the signal again", async (t) => {
+    const queue = await newQueue(t);
+    await queue.enqueue('untilFile', queue.name);
+    const worker = spawnWorker(URL, queue.name, { listens: true, host: 'raises' });
+    t.after(() => worker.kill());
+    await worker.printed('started');
+    worker.child.kill('SIGTERM');
+    await worker.printed('is finishing');
+    writeFileSync(queue.name, '');
+    assert.equal(await eventually(() => worker.child.signalCode), 'SIGTERM');
+  });
+
   test('receives only its types and tags, with the fields of the job', async (t) => {
     const queue = await newQueue(t);
     const others = await queue.enqueueMany([{ type: 'constructor' }, { type: 'a', tags: ['tpu'] }]);
@@ -68,6 +91,36 @@ describe('a worker', { concurrency: 4 }, () => {
     finish.open();
     await Promise.all(jobs.map((job) => job.result()));
     assert.equal(most, 5);
+  });
+
+  test('shares its slots among several queues, which take turns', async (t) => {
+    const [first, second, empty] = [await newQueue(t), await newQueue(t), await newQueue(t)];
+    // The ids are the same in both queues.
+    const enqueue = (queue: Queue) => queue.enqueueMany(range(12).map((n) => ({ type: 'a', id: `${n}` })));
+    const jobs = [...(await enqueue(first)), ...(await enqueue(second))];
+    const order: unknown[] = [];
+    let [running, most] = [0, 0];
+    const worker = Queue.work(
+      [empty, first, second],
+      {
+        async a({ queue }) {
+          order.push(queue);
+          most = Math.max(most, ++running);
+          await sleep(10);
+          running--;
+          return queue;
+        },
+      },
+      { concurrency: 2, prefetch: 0 },
+    );
+    const results = await Promise.all(jobs.map((job) => job.result()));
+    assert.deepEqual(results, [...Array(12).fill(first.name), ...Array(12).fill(second.name)]);
+    assert.ok(most <= 2 && order.length === 24, `${most} of ${order.length} jobs at a time`);
+    assert.equal(new Set(order.slice(2, 12)).size, 2, order.join());
+    assert.equal(await (await empty.enqueue('a')).result(), empty.name);
+    await second.close();
+    await worker.done;
+    assert.throws(() => Queue.work([], { a() {} }), /one or more queues/);
   });
 
   slow('leases and settles short jobs in bulk, and runs each once', async (t) => {
@@ -395,9 +448,32 @@ describe('a worker', { concurrency: 4 }, () => {
     await eventually(async () => Number((await later.status())?.dueAt) > Date.now() + 3_600_000);
   });
 
-  slow('names the blocked event loop when a lease expires', async (t) => {
+  test('keeps the leases of a blocked event loop, and releases the jobs that wait behind it', async (t) => {
+    const queue = await newQueue(t, { lease_ms: 3_000, max_attempts: 1 });
+    // The short jobs make the worker prefetch, and some of their outcomes are unsent when the block starts.
+    const jobs = await queue.enqueueMany(
+      range(100).map((n) =>
+        n === 50 ? { type: 'blockUntilFile', payload: queue.name } : { type: 'block', payload: 0 },
+      ),
+    );
+    const worker = spawnWorker(URL, queue.name);
+    t.after(() => worker.kill());
+    await worker.printed('started');
+    // The lease of this job begins later and is longer, so its expiry shows that the others would have expired too.
+    const clock = await newQueue(t, { lease_ms: 4_000 });
+    await clock.enqueue('a');
+    await leaseAndCrash(clock.name);
+    await eventually(async () => (await clock.counts()).in_flight === 0 && (await queue.counts()).pending === 49);
+    assert.equal((await jobs[50]?.status())?.state, 'in_flight');
+    writeFileSync(queue.name, '');
+    await eventually(async () => (await queue.counts()).completed === 100);
+    const held = (await collect(queue.list({ order: 'oldest' }))).slice(0, 51);
+    assert.deepEqual([held.map(({ attempts }) => attempts), worker.stderr], [Array(51).fill(1), '']);
+  });
+
+  slow('lets the lease of a blocking handler expire after its timeout, and names the cause', async (t) => {
     const queue = await newQueue(t, { lease_ms: 1_000 });
-    await queue.enqueue('block', 3_000, { maxAttempts: 1 });
+    await queue.enqueue('block', 4_000, { maxAttempts: 1, timeoutMs: 500 });
     const worker = spawnWorker(URL, queue.name);
     t.after(() => worker.kill());
     await worker.printed(`alter-queue ${queue.name} --lease`);

@@ -1,10 +1,11 @@
-import type { Endpoint } from '../endpoint.js';
 import { Backlog } from './backlog.js';
+import type { Executor } from './executor.js';
+import type { Hooks } from './hooks.js';
 import type { Lease } from './lease.js';
 import { Pace } from './pace.js';
-import { Poller } from './poller.js';
-import { type Handler, Runner } from './runner.js';
-import { type Settlement, Settler } from './settler.js';
+import { Runner } from './runner.js';
+import type { Settlement } from './settler.js';
+import { type Endpoints, Sources } from './sources.js';
 
 export interface DispatcherSettings {
   name: string;
@@ -19,6 +20,8 @@ const TICK_MS = 100;
 const TURN_MS = 10;
 /** How long a job may wait for a slot before it is released to other workers. */
 const HOLD_MS = 1_000;
+/** The time after the drain timeout in which handlers are stopped, and their jobs returned to the queue. */
+const WIND_UP_MS = 3_000;
 const PROGRESS_MS = 500;
 
 /**
@@ -34,25 +37,30 @@ export class Dispatcher {
   /** Settles once the worker has stopped and holds no lease. */
   readonly done: Promise<void>;
   readonly #concurrency: number;
+  readonly #executor: Executor;
   readonly #backlog = new Backlog();
   readonly #pace: Pace;
-  readonly #poller: Poller;
   readonly #runner: Runner;
-  readonly #settler: Settler;
+  readonly #sources: Sources;
   #ticker: NodeJS.Timeout | undefined;
   #tickMs = Infinity;
   #suspect: { lease: Lease; started: boolean } | undefined;
   #turnEndsAt: number | undefined;
   #drainEndsAt: number | undefined;
+  #windUpEndsAt: number | undefined;
   #failure: unknown;
   #finish = () => {};
 
-  constructor(endpoint: Endpoint, handlers: Map<string, Handler>, settings: DispatcherSettings) {
+  constructor(endpoints: Endpoints, executor: Executor, hooks: Hooks, settings: DispatcherSettings) {
     this.#concurrency = settings.concurrency;
+    this.#executor = executor;
     this.#pace = new Pace(settings.concurrency, settings.prefetch);
-    this.#poller = new Poller(endpoint, { worker: settings.name, types: [...handlers.keys()], tags: settings.tags });
-    this.#settler = new Settler(endpoint);
-    this.#runner = new Runner(handlers, settings.timeoutMs, endpoint.logger, {
+    const identity = () => ({ worker: settings.name, types: executor.types, tags: settings.tags });
+    this.#sources = new Sources(endpoints, identity, {
+      received: (leases) => this.#receive(leases),
+      failed: (error) => this.#fail(error),
+    });
+    this.#runner = new Runner(executor, hooks, settings.timeoutMs, endpoints[0].logger, {
       ended: (lease, settlement) => this.#settle(lease, settlement),
       freed: (durationMs) => {
         this.#pace.finished(durationMs);
@@ -62,6 +70,7 @@ export class Dispatcher {
     this.done = new Promise((resolve, reject) => {
       this.#finish = () => (this.#failure === undefined ? resolve() : reject(this.#failure));
     });
+    executor.open({ changed: () => this.#advance(), failed: (error) => this.#fail(error) });
     this.#tickAtLeastEvery(TICK_MS);
     this.#advance();
   }
@@ -69,7 +78,7 @@ export class Dispatcher {
   /** A later call can only shorten the drain. */
   stop(drainTimeoutMs: number): void {
     this.#drainEndsAt = Math.min(this.#drainEndsAt ?? Infinity, performance.now() + drainTimeoutMs);
-    this.#poller.stop();
+    this.#sources.stop();
     this.#releaseBacklog(Infinity);
     if (this.#suspect && !this.#suspect.started) this.#releaseSuspect(this.#suspect);
   }
@@ -83,6 +92,7 @@ export class Dispatcher {
 
   #tick(): void {
     const now = performance.now();
+    this.#sources.refreshKeepers();
     this.#runner.review(now);
     for (const { lease, abortedAt } of this.#runner.running) {
       const reports = lease.progress !== lease.progressSent && now - lease.renewedAt >= PROGRESS_MS;
@@ -100,21 +110,26 @@ export class Dispatcher {
   }
 
   #drain(now: number, endsAt: number): void {
-    if (now >= endsAt) this.#runner.releaseAll();
-    if (this.#runner.drained(now) && this.#poller.requested === 0 && this.#settler.unsettled === 0) {
+    if (now >= endsAt) {
+      this.#runner.releaseAll();
+      this.#windUpEndsAt ??= now + WIND_UP_MS; // later than the timeout if a handler has blocked the event loop
+    }
+    if (now >= (this.#windUpEndsAt ?? Infinity)) this.#sources.abandon();
+    if (this.#runner.drained(now) && this.#sources.quiet) {
       clearInterval(this.#ticker);
-      this.#finish();
+      this.#sources.close();
+      void this.#executor.close().then(this.#finish);
     }
   }
 
   #advance(): void {
-    if (this.#drainEndsAt !== undefined || this.#settler.congested) return;
+    if (this.#drainEndsAt !== undefined || this.#sources.congested) return;
     while (this.#freeSlots() > 0 && this.#startNext());
     this.#replenish();
   }
 
   #freeSlots(): number {
-    return this.#concurrency - this.#runner.running.size;
+    return Math.min(this.#concurrency, this.#executor.capacity) - this.#runner.running.size;
   }
 
   #exclusive(): boolean {
@@ -136,7 +151,7 @@ export class Dispatcher {
     }
     if (suspect) suspect.started = true;
     else this.#backlog.shift();
-    if (lease.lost) this.#settle(lease, undefined);
+    if (lease.lost || !lease.hold()) this.#settle(lease, undefined);
     else void this.#runner.run(lease, now);
     return true;
   }
@@ -163,26 +178,23 @@ export class Dispatcher {
     // Suspects tend to come in a row, and the next one could only be released.
     if (this.#suspect && performance.now() - this.#suspect.lease.receivedAt < HOLD_MS) return;
     const { prefetch } = this.#pace;
-    const available = this.#backlog.length + this.#poller.requested;
-    const wanted = this.#freeSlots() + prefetch - available;
-    if (wanted < prefetch / 2 || !this.#poller.accepts(wanted)) return;
-    this.#poller
-      .poll(wanted, (leases) => this.#receive(leases))
-      .catch((error) => {
-        this.#failure = error;
-        this.stop(0);
-      });
+    this.#sources.request(this.#freeSlots() + prefetch - this.#backlog.length, prefetch / 2);
+  }
+
+  #fail(error: unknown): void {
+    this.#failure = error;
+    this.stop(0);
   }
 
   #receive(leases: Lease[]): void {
-    if (leases.length === 0) this.#pace.reset();
+    if (this.#sources.dry) this.#pace.reset();
     for (const lease of leases) {
       this.#tickAtLeastEvery(lease.item.lease_ms / 10);
       if (this.#drainEndsAt !== undefined) this.#settle(lease, { release: {} });
       else if (this.#runner.stillRuns(lease)) this.#settle(lease, { release: { delay_ms: HOLD_MS } });
       else if (lease.item.isolation === 'none') this.#backlog.add(lease);
       else if (this.#suspect) this.#settle(lease, { release: { delay_ms: HOLD_MS } });
-      else this.#suspect = { lease, started: false };
+      else if (lease.hold()) this.#suspect = { lease, started: false };
     }
     // A crash would make suspects of the prefetched jobs.
     if (this.#exclusive()) this.#releaseBacklog(Infinity);
@@ -190,7 +202,11 @@ export class Dispatcher {
   }
 
   #renew(lease: Lease): void {
-    if (!lease.renewing && !lease.lost) void this.#settler.renew(lease).then(() => this.#advance());
+    if (!lease.renewing && !lease.lost)
+      void this.#sources
+        .settlerOf(lease)
+        .renew(lease)
+        .then(() => this.#advance());
   }
 
   /** Returns whether it has released a job. */
@@ -209,7 +225,10 @@ export class Dispatcher {
   }
 
   #settle(lease: Lease, settlement: Settlement | undefined): void {
-    void (settlement ? this.#settler.settle(lease, settlement) : Promise.resolve()).then(() => {
+    lease.finished();
+    const settled = settlement && lease.hold() && this.#sources.settlerOf(lease).settle(lease, settlement);
+    void Promise.resolve(settled).then(() => {
+      lease.end();
       if (this.#suspect?.lease === lease) this.#suspect = undefined;
       this.#advance();
     });

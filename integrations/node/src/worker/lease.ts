@@ -1,7 +1,12 @@
+import type { Endpoint } from '../endpoint.js';
+import { CLOCK_OFFSET } from '../keeper/keeper.js';
+import type { SharedLeases } from '../keeper/shared-leases.js';
 import type * as wire from '../wire.js';
+import { jobIdOf } from './running-job.js';
 
 /** A leased job, from its receipt until its settlement. Times are values of `performance.now()`. */
 export class Lease {
+  readonly endpoint: Endpoint;
   readonly item: wire.Lease;
   readonly receivedAt: number;
   /** When the request that granted or last extended the lease was sent. The lease lasts at least from then. */
@@ -12,8 +17,11 @@ export class Lease {
   lost = false;
   progress: string | undefined;
   progressSent: string | undefined;
+  #shared: SharedLeases | undefined;
+  #index = 0;
 
-  constructor(item: wire.Lease, requestedAt: number, now: number) {
+  constructor(endpoint: Endpoint, item: wire.Lease, requestedAt: number, now: number) {
+    this.endpoint = endpoint;
     this.item = item;
     this.receivedAt = now;
     this.renewedAt = requestedAt;
@@ -21,12 +29,12 @@ export class Lease {
   }
 
   get jobId(): string {
-    return this.item.job_id ?? `${this.item.record.partition}-${this.item.record.offset}`;
+    return jobIdOf(this.item);
   }
 
   /** The same for all attempts of a job. */
   get identity(): string {
-    return JSON.stringify([this.jobId, this.item.record.key?.data]);
+    return JSON.stringify([this.endpoint.name, this.jobId, this.item.record.key?.data]);
   }
 
   get size(): number {
@@ -34,6 +42,38 @@ export class Lease {
     let size = (key?.data.length ?? 0) + (value?.data.length ?? 0);
     for (const header of headers) size += header.value?.data.length ?? 0;
     return size;
+  }
+
+  /** Names the place in which the keeper follows this lease. */
+  share(shared: SharedLeases | undefined, index: number): this {
+    this.#shared = shared;
+    this.#index = index;
+    return this;
+  }
+
+  /** Keeps the keeper from releasing the job. Returns false if it already has. */
+  hold(): boolean {
+    return this.#shared?.hold(this.#index) ?? true;
+  }
+
+  renewed(requestedAt: number): void {
+    this.renewedAt = requestedAt;
+    this.confirmedAt = performance.now();
+    if (this.#shared) this.#shared.renewedAt[this.#index] = requestedAt + CLOCK_OFFSET;
+  }
+
+  /** Tells the keeper when to stop renewing for a running attempt. */
+  timesOutAt(time: number): void {
+    if (this.#shared) this.#shared.timeoutAt[this.#index] = time + CLOCK_OFFSET;
+  }
+
+  /** Tells the keeper that only the settlement is outstanding, which no timeout limits. */
+  finished(): void {
+    if (this.#shared) this.#shared.timeoutAt[this.#index] = 0;
+  }
+
+  end(): void {
+    this.#shared?.end(this.#index);
   }
 
   /** The share of the lease's duration that may have passed. */

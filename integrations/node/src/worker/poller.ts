@@ -2,9 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ITEMS_MAX } from '../batcher.js';
 import type { Endpoint } from '../endpoint.js';
 import { GqError, hasCode, messageOf } from '../errors.js';
-import { RESPONSE_MS } from '../transport.js';
+import type { Keeper } from '../keeper/keeper.js';
 import type * as wire from '../wire.js';
 import { Lease } from './lease.js';
+
+export interface Identity {
+  worker: string;
+  types: readonly string[];
+  tags?: readonly string[];
+}
 
 /** Cancelling a poll could strand the leases in its response, so polls are short and a stopping worker awaits them. */
 const WAIT_MS = 1_000;
@@ -13,18 +19,22 @@ const LOG_INTERVAL_MS = 30_000;
 
 /** Leases jobs by long poll, and rides out failures. */
 export class Poller {
+  readonly keeper: Keeper | undefined;
   readonly #endpoint: Endpoint;
-  readonly #identity: object;
+  readonly #identity: () => Identity;
   readonly #stopped = new AbortController();
+  readonly #abandoned: AbortSignal;
   #succeeded = false;
   #loggedAt: number | undefined;
   #polls = 0;
   /** The number of jobs that the polls in flight may return. */
   requested = 0;
 
-  constructor(endpoint: Endpoint, identity: { worker: string; types: string[]; tags?: readonly string[] }) {
+  constructor(endpoint: Endpoint, identity: () => Identity, abandoned: AbortSignal) {
+    this.#abandoned = abandoned;
     this.#endpoint = endpoint;
     this.#identity = identity;
+    this.keeper = endpoint.newKeeper();
   }
 
   /** A second poll overlaps the broker's work with the worker's, which pays only for large ones. */
@@ -36,13 +46,13 @@ export class Poller {
    * Passes the leases, or none after a failure, to the callback as soon as they no longer count as requested. Rejects
    * only if the worker is misconfigured, which is assumed only until its first success.
    */
-  async poll(wanted: number, receive: (leases: Lease[]) => void): Promise<void> {
+  async poll(wanted: number, waits: boolean, receive: (leases: Lease[]) => void): Promise<void> {
     const max = Math.min(wanted, ITEMS_MAX);
     let leases: Lease[] = [];
     this.#polls++;
     this.requested += max;
     try {
-      leases = await this.#lease(max);
+      leases = await this.#lease(max, waits ? WAIT_MS : 0);
     } catch (error) {
       await this.#recover(error);
     } finally {
@@ -57,13 +67,14 @@ export class Poller {
     this.#stopped.abort();
   }
 
-  async #lease(max: number): Promise<Lease[]> {
+  async #lease(max: number, waitMs: number): Promise<Lease[]> {
     const request = {
       method: 'POST' as const,
       path: `${this.#endpoint.path}/leases`,
-      body: JSON.stringify({ ...this.#identity, max, wait_ms: WAIT_MS }),
-      timeoutMs: WAIT_MS + RESPONSE_MS,
-      retryForMs: 0,
+      body: JSON.stringify({ ...this.#identity(), max, wait_ms: waitMs }),
+      waitMs,
+      deadline: Infinity,
+      signal: this.#abandoned,
     };
     const requestedAt = performance.now();
     // A running worker must not bring back a queue that an operator has deleted.
@@ -74,10 +85,12 @@ export class Poller {
     if (this.#loggedAt !== undefined) this.#endpoint.logger.info(`Leasing from ${this.#endpoint.name} has resumed.`);
     this.#loggedAt = undefined;
     const now = performance.now();
-    return page.items.map((item) => new Lease(item, requestedAt, now));
+    const shared = page.items.length > 0 ? this.keeper?.watch(page.items, requestedAt) : undefined;
+    return page.items.map((item, index) => new Lease(this.#endpoint, item, requestedAt, now).share(shared, index));
   }
 
   async #recover(error: unknown): Promise<void> {
+    if (this.#abandoned.aborted) return;
     const outage = (error instanceof GqError && error.retriable) || hasCode(error, 'UNKNOWN_QUEUE');
     if (!outage && !this.#succeeded) throw error;
     const now = performance.now();

@@ -1,14 +1,13 @@
 import { AsyncResource } from 'node:async_hooks';
-import { DROPPED_RESULT, encodeResult } from '../codec.js';
-import { JobCancelledError, messageOf, retryOf, TimeoutError } from '../errors.js';
+import { completionOf } from '../codec.js';
+import { JobCancelledError, retryOf, snoozeOf, TimeoutError } from '../errors.js';
 import type { Logger } from '../logger.js';
-import { Attempt, RunningJob } from './attempt.js';
+import { Attempt, GRACE_MS } from './attempt.js';
 import { causeOf } from './cause.js';
-import type { Job } from './job.js';
+import type { Executor } from './executor.js';
+import { type Hooks, wrap } from './hooks.js';
 import type { Lease } from './lease.js';
 import type { Settlement } from './settler.js';
-
-export type Handler = (job: Job) => unknown;
 
 export interface RunnerListener {
   /** Called once for each attempt. It has no settlement if its lease is lost. */
@@ -17,8 +16,14 @@ export interface RunnerListener {
   freed(durationMs: number): void;
 }
 
-/** How long an aborted handler keeps its slot. */
-const GRACE_MS = 1_000;
+type Outcome =
+  | { kind: 'completed'; result: unknown }
+  | { kind: 'failed' | 'lost'; error: unknown }
+  | { kind: 'snoozed'; delayMs: number }
+  | { kind: 'released' };
+
+/** How long a job may wait for a child, which happens if one dies after the job was leased for it. */
+const WAIT_MS_MAX = 5_000;
 /** Bounds the memory that hung handlers can leak. Beyond it, a hung handler keeps its slot. */
 const ABANDONED_MAX = 1_000;
 
@@ -26,7 +31,10 @@ const ABANDONED_MAX = 1_000;
 export class Runner {
   /** The attempts that occupy a slot. */
   readonly running = new Set<Attempt>();
-  readonly #handlers: Map<string, Handler>;
+  readonly #executor: Executor;
+  /** How long an aborted handler keeps its slot. A kill follows the grace period, and takes a moment. */
+  readonly #graceMs: number;
+  readonly #hooks: Hooks;
   readonly #timeoutMs: number;
   readonly #logger: Logger;
   readonly #listener: RunnerListener;
@@ -34,29 +42,33 @@ export class Runner {
   readonly #context = new AsyncResource('gq.worker');
   /** The attempts that have ended although their handlers have not, by the identity of their jobs. */
   readonly #aborted = new Map<string, Attempt>();
+  /** The outcomes of aborted attempts that wait for the kill, so that no retry can start beside their handlers. */
+  readonly #withheld = new Map<Attempt, Outcome>();
   #abandoned = 0;
 
-  constructor(handlers: Map<string, Handler>, timeoutMs: number, logger: Logger, listener: RunnerListener) {
-    this.#handlers = handlers;
+  constructor(executor: Executor, hooks: Hooks, timeoutMs: number, logger: Logger, listener: RunnerListener) {
+    this.#executor = executor;
+    this.#graceMs = executor.kills ? 1.5 * GRACE_MS : GRACE_MS;
+    this.#hooks = hooks;
     this.#timeoutMs = timeoutMs;
     this.#logger = logger;
     this.#listener = listener;
   }
 
   async run(lease: Lease, now: number): Promise<void> {
-    const attempt = new Attempt(lease, this.#timeoutMs, now);
+    const attempt = this.#context.runInAsyncScope(() => new Attempt(lease, this.#timeoutMs, now));
     this.running.add(attempt);
-    let outcome: () => Settlement;
+    let outcome: Outcome;
     try {
-      const result = await this.#call(new RunningJob(attempt));
-      outcome = () => this.#completion(lease, result);
+      outcome = { kind: 'completed', result: await attempt.context.runInAsyncScope(this.#start, this, attempt) };
     } catch (error) {
-      outcome = () => this.#failure(lease, error);
+      const delayMs = snoozeOf(error);
+      outcome = delayMs === undefined ? { kind: 'failed', error } : { kind: 'snoozed', delayMs };
     }
     const endedAt = performance.now();
     this.#enforce(attempt, endedAt); // no timer can run while a handler blocks the event loop
-    if (attempt.abortedAt === undefined) this.#listener.ended(lease, outcome());
-    else if (this.#aborted.get(lease.identity) === attempt) this.#aborted.delete(lease.identity);
+    if (attempt.abortedAt === undefined) this.#end(attempt, outcome);
+    else this.#stopped(attempt);
     if (this.running.delete(attempt)) this.#listener.freed(endedAt - now);
     else this.#abandoned--;
   }
@@ -71,7 +83,9 @@ export class Runner {
   review(now: number): void {
     for (const attempt of this.running) {
       this.#enforce(attempt, now);
-      if (attempt.abortedAt !== undefined && now - attempt.abortedAt >= GRACE_MS) this.#abandon(attempt, now);
+      if (attempt.abortedAt === undefined || now - attempt.abortedAt < this.#graceMs) continue;
+      this.#endWithheld(attempt);
+      this.#abandon(attempt, now);
     }
   }
 
@@ -80,20 +94,33 @@ export class Runner {
     for (const attempt of this.running) {
       if (attempt.abortedAt !== undefined) continue;
       this.#logger.warn(`Job ${attempt.lease.jobId} exceeded drainTimeoutMs, and returns to the queue.`);
-      this.#abort(attempt, new JobCancelledError('The worker is stopping.'), { release: {} });
+      this.#abort(attempt, new JobCancelledError('The worker is stopping.'), { kind: 'released' });
     }
   }
 
   /** Whether every handler that still occupies a slot was aborted, and has had its time to clean up. */
   drained(now: number): boolean {
-    return [...this.running].every(({ abortedAt }) => abortedAt !== undefined && now - abortedAt >= GRACE_MS);
+    return [...this.running].every(({ abortedAt }) => abortedAt !== undefined && now - abortedAt >= this.#graceMs);
   }
 
   /** Asynchronous, so that a handler that throws immediately does not end within the call that starts it. */
-  async #call(job: Job): Promise<unknown> {
-    const handler = this.#handlers.get(job.type);
-    if (!handler) throw new Error(`This worker has no handler for the type '${job.type}'. Is this a job queue?`);
-    return this.#context.runInAsyncScope(() => new AsyncResource('gq.job')).runInAsyncScope(handler, undefined, job);
+  async #start(attempt: Attempt): Promise<unknown> {
+    const { job, lease } = attempt;
+    this.#hooks.emit('started', job);
+    const outermost = lease.endpoint.instrumentation.attempt;
+    const middleware = outermost ? [outermost, ...this.#hooks.middleware] : this.#hooks.middleware;
+    if (middleware.length === 0) return this.#executor.run(attempt);
+    return wrap(middleware, job, async () => {
+      this.#throwIfEnded(attempt);
+      const result = await this.#executor.run(attempt);
+      this.#throwIfEnded(attempt); // middleware must not commit the work of an attempt that has failed
+      return result;
+    });
+  }
+
+  #throwIfEnded(attempt: Attempt): void {
+    if (this.running.has(attempt)) this.#enforce(attempt, performance.now());
+    if (attempt.abortedAt !== undefined) throw attempt.signal.reason;
   }
 
   #enforce(attempt: Attempt, now: number): void {
@@ -102,18 +129,65 @@ export class Runner {
     if (lease.lost) {
       const message = `Job ${lease.jobId} was cancelled, or its lease expired.`;
       this.#logger.info(message);
-      this.#abort(attempt, new JobCancelledError(message), undefined);
+      const error = new JobCancelledError(message);
+      this.#abort(attempt, error, { kind: 'lost', error });
+    } else if (attempt.waitingSince !== undefined) {
+      if (!attempt.overdue(now) && now - attempt.waitingSince < WAIT_MS_MAX) return;
+      const message = `Job ${lease.jobId} could not start in time, and returns to the queue.`;
+      this.#logger.warn(message);
+      this.#abort(attempt, new JobCancelledError(message), { kind: 'released' });
     } else if (attempt.overdue(now)) {
       const error = new TimeoutError(`The attempt did not end within ${attempt.timeoutMs} ms.`);
       error.stack = String(error); // the frames would be this package's, not the handler's
-      this.#abort(attempt, error, this.#failure(lease, error));
+      this.#abort(attempt, error, { kind: 'failed', error });
     }
   }
 
-  #abort(attempt: Attempt, reason: Error, settlement: Settlement | undefined): void {
+  #abort(attempt: Attempt, reason: Error, outcome: Outcome): void {
     this.#aborted.set(attempt.lease.identity, attempt);
     attempt.abort(reason);
+    if (this.#executor.kills) this.#withheld.set(attempt, outcome);
+    else this.#end(attempt, outcome);
+  }
+
+  #stopped(attempt: Attempt): void {
+    if (this.#aborted.get(attempt.lease.identity) === attempt) this.#aborted.delete(attempt.lease.identity);
+    this.#endWithheld(attempt);
+  }
+
+  #endWithheld(attempt: Attempt): void {
+    const outcome = this.#withheld.get(attempt);
+    this.#withheld.delete(attempt);
+    if (outcome) this.#end(attempt, outcome);
+  }
+
+  #end(attempt: Attempt, outcome: Outcome): void {
+    const settlement = attempt.context.runInAsyncScope(this.#conclude, this, attempt, outcome);
     this.#listener.ended(attempt.lease, settlement);
+  }
+
+  /** Reports the outcome to the log and the listeners. The settlement comes first, so that no listener can change it. */
+  #conclude(attempt: Attempt, outcome: Outcome): Settlement | undefined {
+    const { lease, job } = attempt;
+    switch (outcome.kind) {
+      case 'completed': {
+        const settlement = this.#completion(attempt, outcome.result);
+        this.#hooks.emit('completed', job, outcome.result);
+        return settlement;
+      }
+      case 'failed':
+      case 'lost': {
+        const settlement = outcome.kind === 'failed' ? this.#failure(lease, outcome.error) : undefined;
+        this.#hooks.emit('failed', job, outcome.error);
+        return settlement;
+      }
+      case 'snoozed':
+        this.#hooks.emit('snoozed', job, outcome.delayMs);
+        return { release: { delay_ms: outcome.delayMs } };
+      case 'released':
+        this.#hooks.emit('released', job);
+        return { release: {} };
+    }
   }
 
   #abandon(attempt: Attempt, now: number): void {
@@ -128,13 +202,15 @@ export class Runner {
     this.#listener.freed(now - attempt.startedAt);
   }
 
-  #completion(lease: Lease, result: unknown): Settlement {
-    try {
-      return { complete: { result: encodeResult(result) } };
-    } catch (error) {
-      this.#logger.warn(`Job ${lease.jobId} has completed, but its result is dropped: ${messageOf(error)}`);
-      return { complete: { result: DROPPED_RESULT } };
+  #completion({ lease, encoded }: Attempt, result: unknown): Settlement {
+    // An object is encoded again if middleware may have changed it.
+    const unchanged =
+      encoded && encoded.value === result && (typeof result !== 'object' || this.#hooks.middleware.length === 0);
+    const complete = unchanged ? encoded.completion : completionOf(result, lease.endpoint.encoder);
+    if ('result_dropped' in complete) {
+      this.#logger.warn(`Job ${lease.jobId} has completed, but its result is dropped: ${complete.result_dropped}`);
     }
+    return { complete };
   }
 
   #failure(lease: Lease, error: unknown): Settlement {

@@ -1,16 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Batcher } from '../batcher.js';
+import { type Completion, RESULT_BYTES_MAX } from '../codec.js';
 import type { Endpoint } from '../endpoint.js';
 import { GqError, hasCode, messageOf } from '../errors.js';
-import { errorOf, RESPONSE_MS } from '../transport.js';
+import { errorOf, RESPONSE_MS, renewalTimeoutMs } from '../transport.js';
 import type * as wire from '../wire.js';
 import type { Lease } from './lease.js';
 
 export type Settlement =
-  | { complete: { result?: string } }
+  | { complete: Completion }
   | { fail: { cause: string; retry?: boolean; delay_ms?: number } }
   | { release: { delay_ms?: number } };
 
+/** A broker that does not know `result_dropped` records a result of this length as dropped. */
+const PADDING = ' '.repeat(RESULT_BYTES_MAX + 1);
+/** Each rejection costs several requests, but the broker may be upgraded. */
+const PADDING_MS = 60_000;
 const RETRY_MS = 200;
 /** Covers an election and a hung broker even if the lease is short. */
 const PATIENCE_MS_MIN = 2 * RESPONSE_MS;
@@ -23,17 +28,17 @@ export class Settler {
   readonly #endpoint: Endpoint;
   readonly #outcomes: Batcher<wire.SettlementOutcome>;
   readonly #renewals: Batcher<wire.SettlementOutcome>;
+  readonly #abandoned: AbortSignal;
   #leaseMs = Infinity;
+  #padsUntil = 0;
   unsettled = 0;
 
-  constructor(endpoint: Endpoint) {
+  /** @param abandoned ends all requests and retries */
+  constructor(endpoint: Endpoint, abandoned: AbortSignal) {
+    this.#abandoned = abandoned;
     this.#endpoint = endpoint;
     this.#outcomes = new Batcher((body) => this.#send(body, RESPONSE_MS), 2);
-    // A renewal must leave a hung broker in time to reach another one.
-    this.#renewals = new Batcher(
-      (body) => this.#send(body, Math.min(RESPONSE_MS, Math.max(1_000, this.#leaseMs >> 2))),
-      2,
-    );
+    this.#renewals = new Batcher((body) => this.#send(body, renewalTimeoutMs(this.#leaseMs)), 2);
   }
 
   /** Whether so many outcomes are unconfirmed that no further job should start. */
@@ -48,10 +53,21 @@ export class Settler {
     const deadline = performance.now() + Math.min(PATIENCE_MS_MAX, Math.max(PATIENCE_MS_MIN, lease.item.lease_ms));
     for (let first = true; ; first = false) {
       try {
-        const { error } = await this.#outcomes.add({ lease: lease.item.lease, ...settlement });
+        const { error } = await this.#report(lease.item.lease, settlement);
         if (error) throw errorOf(error);
         break;
       } catch (error) {
+        if (
+          error instanceof GqError &&
+          error.status === 413 &&
+          'complete' in settlement &&
+          'result' in settlement.complete
+        ) {
+          // The job would otherwise run again, with the same result.
+          settlement = { complete: { result_dropped: 'a proxy rejected it as too large (HTTP 413)' } };
+          this.#endpoint.logger.warn(`Job ${lease.jobId} has completed, but its result is dropped: ${error.message}`);
+          continue;
+        }
         if (!isTransient(error) || performance.now() > deadline) {
           // A repetition finds the lease gone if the first request took effect.
           const expected = 'release' in settlement || (!first && hasCode(error, 'LEASE_LOST'));
@@ -62,7 +78,8 @@ export class Settler {
             );
           break;
         }
-        await sleep(Math.max(RETRY_MS, Math.min(error.retryAfterMs, PATIENCE_MS_MIN)));
+        const pauseMs = Math.max(RETRY_MS, Math.min(error.retryAfterMs, PATIENCE_MS_MIN));
+        await sleep(pauseMs, undefined, { signal: this.#abandoned }).catch(() => undefined);
       }
     }
     this.unsettled--;
@@ -78,8 +95,7 @@ export class Settler {
       // The duration is explicit, because the queue's may have been shortened since the lease began.
       const { error } = await this.#renewals.add({ lease: item.lease, extend: { lease_ms: item.lease_ms, progress } });
       if (error) throw errorOf(error);
-      lease.renewedAt = requestedAt;
-      lease.confirmedAt = performance.now();
+      lease.renewed(requestedAt);
       lease.progressSent = progress;
     } catch (error) {
       lease.lost = hasCode(error, 'LEASE_LOST');
@@ -88,9 +104,22 @@ export class Settler {
     lease.renewing = false;
   }
 
-  #send(body: string, timeoutMs: number): Promise<wire.Page<wire.SettlementOutcome>> {
+  #report(lease: string, settlement: Settlement): Promise<wire.SettlementOutcome> {
+    if (!('complete' in settlement && 'result_dropped' in settlement.complete)) {
+      return this.#outcomes.add({ lease, ...settlement });
+    }
+    const pad = () => this.#outcomes.add({ lease, complete: { result: PADDING } });
+    if (performance.now() < this.#padsUntil) return pad();
+    return this.#outcomes.add({ lease, ...settlement }).catch((error) => {
+      if (!(error instanceof GqError && error.status === 400)) throw error;
+      this.#padsUntil = performance.now() + PADDING_MS;
+      return pad();
+    });
+  }
+
+  #send(body: () => string, timeoutMs: number): Promise<wire.Page<wire.SettlementOutcome>> {
     const path = `${this.#endpoint.path}/settlements`;
-    return this.#endpoint.send({ method: 'POST', path, body, timeoutMs, retryForMs: 0 });
+    return this.#endpoint.send({ method: 'POST', path, body, timeoutMs, deadline: Infinity, signal: this.#abandoned });
   }
 }
 
@@ -101,7 +130,7 @@ function isTransient(error: unknown): error is GqError {
 
 function blockedAdvice(queue: string): string {
   return (
-    'The lease was not renewed in time. If a handler blocks the event loop, move its work to a worker thread, ' +
+    'The lease was not renewed in time. If a handler blocks the event loop, run it from a module, ' +
     `or lengthen the lease with: gq-admin alter-queue ${queue} --lease DURATION`
   );
 }

@@ -1,16 +1,20 @@
 import { randomUUID } from 'node:crypto';
-import { hostname } from 'node:os';
+import { availableParallelism, hostname } from 'node:os';
 import { checkInteger, checkOptions, invalid, YEAR_MS } from '../checks.js';
-import type { Endpoint } from '../endpoint.js';
-import type { Logger } from '../logger.js';
+import { Pool } from '../isolation/pool.js';
 import { Dispatcher } from './dispatcher.js';
+import type { Executor } from './executor.js';
+import { LocalHandlers } from './handlers.js';
+import { Hooks, type Listener, type Middleware, type WorkerEvents } from './hooks.js';
 import type { Handlers } from './job.js';
-import type { Handler } from './runner.js';
 import { stopOnSignal } from './shutdown.js';
+import type { Endpoints } from './sources.js';
 
 export interface WorkerOptions {
-  /** The number of jobs that run at a time. The default is 1. */
+  /** The number of jobs that run at a time. The default is 1, or the number of processors for handlers in a module. */
   concurrency?: number;
+  /** Where the handlers of a module run. The default is `process`. */
+  isolation?: 'process' | 'thread';
   /** The timeout of jobs that have none of their own. The default is no timeout. */
   timeoutMs?: number;
   /** How long running jobs may continue once the worker is stopping. The default is ten minutes. */
@@ -25,7 +29,7 @@ export interface WorkerOptions {
   handleSignals?: boolean;
 }
 
-/** Runs a queue's jobs until it is stopped. `Queue.work` creates it. */
+/** Runs the jobs of one or more queues until it is stopped. `Queue.work` creates it. */
 export class Worker {
   readonly name: string;
   /**
@@ -34,20 +38,33 @@ export class Worker {
    */
   readonly done: Promise<void>;
   readonly #dispatcher: Dispatcher;
+  readonly #hooks: Hooks;
   readonly #drainTimeoutMs: number;
 
   /** @internal */
-  constructor(endpoint: Endpoint, handlers: Handlers, options: WorkerOptions, onStopped: () => void) {
-    checkOptions(options, ['concurrency', 'timeoutMs', 'drainTimeoutMs', 'prefetch', 'tags', 'name', 'handleSignals']);
-    const { concurrency = 1, timeoutMs = 0, drainTimeoutMs = 600_000, prefetch, tags, handleSignals = true } = options;
-    checkInteger('concurrency', concurrency, 1, 10_000);
+  constructor(endpoints: Endpoints, handlers: Handlers | string | URL, options: WorkerOptions) {
+    checkOptions(options, [
+      'concurrency',
+      'isolation',
+      'timeoutMs',
+      'drainTimeoutMs',
+      'prefetch',
+      'tags',
+      'name',
+      'handleSignals',
+    ]);
+    const { timeoutMs = 0, drainTimeoutMs = 600_000, prefetch, tags, handleSignals = true } = options;
+    checkInteger('concurrency', options.concurrency, 1, 10_000);
     checkInteger('timeoutMs', timeoutMs, 0, YEAR_MS);
     checkInteger('drainTimeoutMs', drainTimeoutMs, 0, YEAR_MS);
     checkInteger('prefetch', prefetch, 0, 10_000);
+    const [executor, concurrency] = executorOf(handlers, options, endpoints);
+    const [{ logger }] = endpoints;
     const name = options.name ?? `${hostname()}-${process.pid}-${randomUUID().slice(0, 8)}`;
     this.name = name;
     this.#drainTimeoutMs = drainTimeoutMs;
-    this.#dispatcher = new Dispatcher(endpoint, byType(handlers, endpoint.logger), {
+    this.#hooks = new Hooks(logger);
+    this.#dispatcher = new Dispatcher(endpoints, executor, this.#hooks, {
       name,
       concurrency,
       prefetch,
@@ -56,14 +73,32 @@ export class Worker {
     });
     const ignoreSignals = handleSignals
       ? stopOnSignal(() => {
-          endpoint.logger.info(`Worker ${name} is finishing its running jobs. A second signal exits immediately.`);
+          logger.info(`Worker ${name} is finishing its running jobs. A second signal exits immediately.`);
           return this.stop();
         })
       : undefined;
+    for (const { workers } of endpoints) workers.add(this);
     this.done = this.#dispatcher.done.finally(() => {
       ignoreSignals?.();
-      onStopped();
+      for (const { workers } of endpoints) workers.delete(this);
     });
+  }
+
+  /** Wraps the attempts that start from now on. The first middleware is outermost. No job starts before `work` has returned. */
+  use(middleware: Middleware): this {
+    this.#hooks.use(middleware);
+    return this;
+  }
+
+  /** Adds a listener, which is called before the broker has stored the outcome. Its errors are only logged. */
+  on<Name extends keyof WorkerEvents>(name: Name, listener: Listener<Name>): this {
+    this.#hooks.on(name, listener);
+    return this;
+  }
+
+  off<Name extends keyof WorkerEvents>(name: Name, listener: Listener<Name>): this {
+    this.#hooks.off(name, listener);
+    return this;
   }
 
   /**
@@ -78,27 +113,20 @@ export class Worker {
   }
 }
 
-function byType(handlers: Handlers, logger: Logger): Map<string, Handler> {
-  const entries = Object.entries(handlers);
-  const methods = inheritedMethods(handlers);
-  // A class's helper methods must not become job types that any producer can call.
-  if (methods.length > 0) {
-    logger.warn(`These methods of a class handle no jobs: ${methods.join(', ')}. Declare handlers as properties.`);
+/** Returns the executor, and its default concurrency. */
+function executorOf(
+  handlers: Handlers | string | URL,
+  options: WorkerOptions,
+  endpoints: Endpoints,
+): [Executor, number] {
+  const { isolation } = options;
+  const [{ logger }] = endpoints;
+  if (typeof handlers !== 'string' && !(handlers instanceof URL)) {
+    if (isolation !== undefined)
+      throw invalid('handlers', handlers, "a module's path or URL, because isolation is set");
+    return [new LocalHandlers(handlers, logger), options.concurrency ?? 1];
   }
-  if (entries.length === 0) throw invalid('handlers', handlers, 'an object with a function for each job type');
-  return new Map(
-    entries.map(([type, handler]) => {
-      if (typeof handler !== 'function') throw invalid(`handlers.${type}`, handler, 'a function');
-      return [type, handler.bind(handlers)];
-    }),
-  );
-}
-
-function inheritedMethods(value: object): string[] {
-  const prototype: object | null = Object.getPrototypeOf(value);
-  if (!prototype || !Object.getPrototypeOf(prototype)) return [];
-  const own = Object.entries(Object.getOwnPropertyDescriptors(prototype))
-    .filter(([name, member]) => name !== 'constructor' && typeof member.value === 'function')
-    .map(([name]) => name);
-  return [...own, ...inheritedMethods(prototype)];
+  const size = options.concurrency ?? availableParallelism();
+  const encodes = endpoints.some(({ encoder }) => encoder);
+  return [new Pool({ module: handlers, isolation: isolation ?? 'process', size, encodes, logger }), size];
 }

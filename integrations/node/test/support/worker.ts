@@ -4,12 +4,13 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue } from 'gq-jobs';
+import { onExit } from 'signal-exit';
 
-const { listens, ...options } = JSON.parse(String(process.argv[3]));
+const { listens, module, host, ...options } = JSON.parse(String(process.argv[3]));
 if (listens) createServer().listen(0, '127.0.0.1');
 
 const worker = new Queue(process.argv[2]).work(
-  {
+  module ?? {
     async double({ id, payload }) {
       console.log(`started ${id}`);
       await sleep(20);
@@ -28,11 +29,22 @@ const worker = new Queue(process.argv[2]).work(
     block({ payload }) {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, payload);
     },
+    blockUntilFile({ id, payload }) {
+      console.log(`started ${id}`);
+      while (!existsSync(payload)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    },
     crash() {
       process.kill(process.pid, 'SIGKILL');
     },
   },
   options,
 );
+if (host === 'passive') onExit(() => console.log('cleaned up'));
+if (host === 'raises') {
+  process.once('SIGTERM', async () => {
+    await worker.stop();
+    process.kill(process.pid, 'SIGTERM');
+  });
+}
 await worker.done;
 console.log('stopped');

@@ -1,0 +1,185 @@
+import { randomUUID } from 'node:crypto';
+import type { EncodedJob } from '../new-job.js';
+import type * as wire from '../wire.js';
+import type { Settlement } from '../worker/settler.js';
+
+/** Those of a new queue on a broker. */
+export const DEFAULT_SETTINGS: Required<wire.QueueSettings> = {
+  lease_ms: 30_000,
+  max_attempts: 5,
+  retry_first_ms: 1_000,
+  retry_max_ms: 600_000,
+  retry_ms: [],
+  hold_ms: 0,
+  running_max: 0,
+  rate: '',
+  key_running_max: 0,
+  key_rate: '',
+  paused: false,
+};
+
+/** A job in memory. Its times are those of its store's clock. */
+export class StoredJob {
+  readonly request: EncodedJob;
+  readonly id: string;
+  readonly key: string;
+  state: wire.Job['state'];
+  dueAt: number;
+  /** The batch that a completion job still waits for. */
+  afterBatch: string | undefined;
+  /** Identifies the current lease. */
+  token = '';
+  progress: string | undefined;
+  #expiresAt: number;
+  #attempts = 0;
+  #batchResult: wire.Lease['batch_result'];
+  #worker: string | undefined;
+  #completion: Pick<wire.Job, 'result' | 'result_dropped' | 'result_dropped_reason'> = {};
+  readonly #times: Pick<wire.Job, 'enqueued_ms' | 'started_ms' | 'ended_ms'>;
+  readonly #history: wire.Job['history'] = [];
+
+  constructor(request: EncodedJob, now: number) {
+    this.request = request;
+    this.id = request.id ?? randomUUID();
+    this.key = request.key ?? this.id;
+    this.dueAt = request.run_at_ms ?? now + (request.delay_ms ?? 0);
+    this.state = this.dueAt > now ? 'scheduled' : 'pending';
+    this.#expiresAt = this.dueAt + (request.ttl_ms ?? Infinity);
+    this.#times = { enqueued_ms: now };
+  }
+
+  get open(): boolean {
+    return this.state === 'scheduled' || this.state === 'pending' || this.state === 'in_flight';
+  }
+
+  start(worker: string, now: number): wire.Lease {
+    this.state = 'in_flight';
+    this.token = randomUUID();
+    this.#attempts++;
+    this.#worker = worker;
+    this.#times.started_ms = now;
+    return this.lease();
+  }
+
+  settle(settlement: Settlement, settings: typeof DEFAULT_SETTINGS, now: number): void {
+    if ('release' in settlement) {
+      this.#attempts--;
+      this.delay(settlement.release.delay_ms ?? 0, now);
+    } else if ('complete' in settlement) {
+      const { complete } = settlement;
+      this.#completion =
+        'result_dropped' in complete
+          ? { result_dropped: true, result_dropped_reason: complete.result_dropped }
+          : complete;
+      this.#record(this.#completion.result ?? '', now);
+      this.end('completed', now);
+    } else {
+      const { cause, retry = true, delay_ms } = settlement.fail;
+      this.#record(cause, now);
+      if (retry && this.#attempts < (this.request.max_attempts ?? settings.max_attempts))
+        this.delay(delay_ms ?? this.#backoffMs(settings), now);
+      else this.end('dead', now);
+    }
+  }
+
+  delay(delayMs: number, now: number): void {
+    this.dueAt = now + delayMs;
+    this.state = delayMs > 0 ? 'scheduled' : 'pending';
+  }
+
+  end(state: 'completed' | 'dead' | 'cancelled', now: number): void {
+    this.state = state;
+    this.#times.ended_ms = now;
+  }
+
+  /** Ends the job if it waits although its time to live has passed. */
+  expire(now: number): void {
+    if (!this.open || this.state === 'in_flight' || this.afterBatch !== undefined || now <= this.#expiresAt) return;
+    this.#record('Its time to live has passed.', now);
+    this.end('dead', now);
+  }
+
+  /** Lets a completion job start. */
+  follow(batchResult: wire.Lease['batch_result'], now: number): void {
+    this.afterBatch = undefined;
+    this.#batchResult = batchResult;
+    this.#expiresAt = now + (this.request.ttl_ms ?? Infinity);
+    this.delay(0, now);
+  }
+
+  retry(now: number): void {
+    this.#expiresAt = Infinity;
+    this.#attempts = 0;
+    this.#times.ended_ms = undefined;
+    this.delay(0, now);
+  }
+
+  lease(): wire.Lease {
+    const { type, timeout_ms, batch, headers } = this.request;
+    const text = (data: string) => ({ encoding: 'utf8', data }) as const;
+    return {
+      lease: this.token,
+      lease_ms: DEFAULT_SETTINGS.lease_ms, // no lease expires in memory
+      attempt: this.#attempts,
+      isolation: 'none',
+      job_id: this.id,
+      type,
+      timeout_ms: timeout_ms || undefined,
+      batch,
+      batch_result: this.#batchResult,
+      record: {
+        partition: 0,
+        offset: 0,
+        key: text(this.key),
+        value: this.#payload(),
+        headers: Object.entries({ ...headers, 'gq-job-format': this.#format() }).map(([name, value]) => ({
+          name,
+          value: text(value),
+        })),
+      },
+    };
+  }
+
+  status(): wire.Job {
+    const { type, priority = 0, batch } = this.request;
+    return {
+      id: this.id,
+      key: this.key,
+      type,
+      state: this.state,
+      priority,
+      attempts: this.#attempts,
+      worker: this.#worker,
+      progress: this.progress,
+      ...this.#completion,
+      ...this.#times,
+      due_ms: this.state === 'scheduled' ? this.dueAt : undefined,
+      batch,
+      after_batch: this.afterBatch,
+      history: this.#history,
+      payload: this.#payload(),
+      payload_format: this.#format(),
+    };
+  }
+
+  #payload(): wire.Bytes {
+    const { payload = '', payload_base64 } = this.request;
+    return payload_base64 === undefined
+      ? { encoding: 'utf8', data: payload }
+      : { encoding: 'base64', data: payload_base64 };
+  }
+
+  #format(): 'json' | 'bytes' {
+    return this.request.payload_base64 === undefined ? 'json' : 'bytes';
+  }
+
+  #backoffMs({ retry_ms, retry_first_ms, retry_max_ms }: typeof DEFAULT_SETTINGS): number {
+    const delays = this.request.backoff_ms ?? retry_ms;
+    const listed = delays[this.#attempts - 1] ?? delays.at(-1);
+    return listed ?? Math.min(retry_max_ms, retry_first_ms * 2 ** (this.#attempts - 1));
+  }
+
+  #record(text: string, now: number): void {
+    this.#history.push({ ended_ms: now, worker: this.#worker ?? '', text });
+  }
+}
