@@ -37,7 +37,7 @@ def app(broker: Broker, queue: str) -> gq.App:
 
 @pytest.fixture(scope="session")
 def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
-    """An enforced broker with TLS, and a user with only the permissions that the README lists."""
+    """An enforced broker with TLS, and a user with only the permissions that the manual lists."""
     keys = tmp_path_factory.mktemp("secured")
     run(HOME / "scripts/make-certificates.sh", keys, "broker,127.0.0.1", "shop")
     (keys / "admin.password").write_text("password-of-the-test")

@@ -1,4 +1,4 @@
-"""An enforced broker with TLS, and a user with only the permissions that the README lists."""
+"""An enforced broker with TLS, and a user with only the permissions that the manual lists."""
 
 from __future__ import annotations
 
