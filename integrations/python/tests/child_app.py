@@ -95,6 +95,26 @@ def raise_error(picklable: bool) -> None:
     raise KeyError("missing" if picklable else threading.Lock())
 
 
+def regional(region: str) -> gq.App:
+    built = gq.App(app.queue + "-regional")
+    built.handler("region", process=True)(lambda: region)
+    return built
+
+
+first, second, third = map(regional, ["first", "second", "third"])
+
+
+class OrderMissingError(Exception):
+    def __init__(self, shop: str, order: int) -> None:
+        super().__init__(f"order {order} is missing in {shop}")
+
+
+@app.handler("raise-own")
+def raise_own() -> None:
+    raise OrderMissingError("Bath", 3)
+
+
+app.on("failed", lambda job, error: print("listener got", repr(error), flush=True))
 app.on(
     "failed",
     lambda job, error: print(

@@ -44,6 +44,8 @@ def test_children_are_reused_and_run_middleware_and_enqueue(app: gq.App, worker:
     worker.await_log("listener saw KeyError True")
     worker.await_log("listener saw RuntimeError True")
     worker.await_log("WARNING gq: job failed")
+    app.enqueue("raise-own", max_attempts=1)
+    worker.await_log("listener got OrderMissingError('order 3 is missing in Bath')")
 
 
 def test_handler_can_choose_a_child_and_a_worker_serves_several_queues(
@@ -55,6 +57,15 @@ def test_handler_can_choose_a_child_and_a_worker_serves_several_queues(
         for client in (app, other):
             described = client.enqueue("describe").result(PATIENCE)
             assert (described["pid"], described["queue"]) == (worker.process.pid, client.queue)
+
+
+def test_child_runs_the_handler_of_its_own_app_among_several_alike(app: gq.App, broker: Broker, tmp_path: Path) -> None:
+    client = gq.Client(app.queue + "-regional", url=broker.url)
+    for region in ("first", "second"):
+        with start(broker, app.queue, tmp_path, f"child_app:{region}") as worker:
+            assert client.enqueue("region").result(PATIENCE) == region
+            worker.terminate()
+            assert worker.exit_code() == 0
 
 
 def test_every_core_gets_a_child_and_a_signal_to_all_drains_them(

@@ -43,10 +43,17 @@ def record_events(app: gq.App) -> list[tuple[Any, ...]]:
     return events
 
 
-@pytest.mark.parametrize("kinds", ["a", "b", "aba", "bab"])
-def test_middleware_of_either_kind_wraps_handlers_of_either_kind(kinds: str, app: gq.App) -> None:
-    for kind in kinds:
-        app.use(async_layer if kind == "a" else blocking_layer)
+def hidden_layer(job: gq.Job, next: Callable[[], Awaitable[str]]) -> Awaitable[str]:
+    """What a plain decorator makes of async middleware."""
+    return async_layer(job, next)
+
+
+@pytest.mark.parametrize("layers", ["a", "b", "aba", "bab", "h", "hbh"])
+def test_middleware_of_either_kind_wraps_handlers_of_either_kind(layers: str, app: gq.App) -> None:
+    functions: dict[str, Callable[..., object]] = {"a": async_layer, "b": blocking_layer, "h": hidden_layer}
+    kinds = layers.replace("h", "a")
+    for kind in layers:
+        app.use(functions[kind])
 
     @app.handler("blocking")
     def blocking(key: str) -> str:
@@ -166,18 +173,18 @@ def test_each_start_is_followed_by_one_event(app: gq.App) -> None:
         cancelled = hang.enqueue(id="cancelled")
         eventually(lambda: ("cancelled", "started") in events)
         cancelled.cancel()
-        eventually(lambda: ("cancelled", "released") in events)
+        eventually(lambda: any(event[:2] == ("cancelled", "failed") for event in events))
         hang.enqueue(id="drained")
         eventually(lambda: ("drained", "started") in events)
 
     assert events[::2] == [(id, "started") for id in ["a", "a", "a", "late", "cancelled", "drained"]]
     endings = events[1::2]
     assert isinstance(endings.pop(3)[2], TimeoutError)
+    assert "cancelled" in str(endings.pop(3)[2])
     assert endings == [
         ("a", "failed", error),
         ("a", "snoozed", timedelta(0)),
         ("a", "completed", 2),
-        ("cancelled", "released"),
         ("drained", "released"),
     ]
 

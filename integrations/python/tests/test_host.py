@@ -50,6 +50,27 @@ def test_gevent_application_sees_no_event_loop_and_keeps_running(app: gq.App, br
 
 
 @pytest.mark.parametrize(
+    "setup",
+    [
+        "monkey.patch_all(thread=False); import gq",
+        "monkey.patch_all(); import gq; gevent.get_hub().threadpool.apply(enqueue)",
+        "import gq; enqueue(); monkey.patch_all()",
+    ],
+    ids=["unpatched-threads", "first-call-in-pool", "patched-after-use"],
+)
+def test_client_works_however_gevent_is_set_up(setup: str, app: gq.App, broker: Broker) -> None:
+    program = f"""
+        import os, gevent
+        from gevent import monkey
+        def enqueue():
+            return gq.Client(os.environ["SAMPLE_QUEUE"]).enqueue("t").created
+        {setup}
+        print(*(each.get() for each in [gevent.spawn(enqueue) for _ in range(3)]))
+    """
+    assert run_program(program, broker, app.queue) == ["True"] * 3
+
+
+@pytest.mark.parametrize(
     "later",
     [
         "threading.Thread(target=lambda: (threading.main_thread().join(), enqueue())).start()",

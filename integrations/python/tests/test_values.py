@@ -29,6 +29,11 @@ def test_text_and_bytes_keep_their_type(app: gq.App, broker: Broker) -> None:
     assert [job.status().payload for job in jobs] == [*texts, *binary]
 
 
+def test_ttl_of_zero_is_not_taken_for_no_limit(app: gq.App) -> None:
+    with pytest.raises(ValueError, match="ttl: 0"):
+        app.enqueue("t", ttl=0)
+
+
 def test_result_that_was_sent_as_text_is_a_string(app: gq.App, broker: Broker) -> None:
     job = app.enqueue("t")
     (lease,) = broker.api("POST", f"/queues/{app.queue}/leases", {"worker": "w", "wait_ms": 50_000})["items"]

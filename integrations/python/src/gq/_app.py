@@ -27,8 +27,8 @@ M = TypeVar("M", bound=Middleware)
 _HANDLER_DEFAULTS = ("timeout", "max_attempts", "backoff", "ttl", "priority", "tags")
 _EVENT_DETAILS = {"started": (), "completed": ("result",), "failed": ("error",), "snoozed": ("delay",), "released": ()}
 
-APPS: weakref.WeakSet[App] = weakref.WeakSet()
-"""All apps of this process, among which a child process finds its handlers."""
+APPS: weakref.WeakKeyDictionary[App, None] = weakref.WeakKeyDictionary()
+"""All apps of this process in the order of their creation, among which a child process finds its handlers."""
 
 
 class Handler(Generic[P, R]):
@@ -42,6 +42,7 @@ class Handler(Generic[P, R]):
         self.type = type
         self._client = client
         self._hooks: Hooks = client._hooks if isinstance(client, App) else Hooks()
+        self._values = client.aio._values
         self._function = function
         self._defaults = defaults
         self._timeout = seconds("timeout", defaults.get("timeout") or 0)
@@ -114,7 +115,7 @@ class App(Client):
         super().__init__(queue, **options)
         self._handlers: dict[str, Handler[Any, Any]] = {}
         self._hooks = Hooks()
-        APPS.add(self)
+        APPS[self] = None
 
     def use(self, middleware: M, for_async: Middleware | None = None) -> M:
         """Wraps every attempt in a blocking or async function of (job, next). The first one added is outermost.

@@ -5,13 +5,12 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import contextvars
-import inspect
 import queue
 import sys
 import threading
 import traceback
 from collections.abc import Awaitable, Callable
-from types import FrameType
+from types import CoroutineType, FrameType
 from typing import Any, TypeAlias
 
 from ._hooks import Scopes
@@ -33,6 +32,11 @@ class Bridge:
         self._places: list[int | asyncio.Task[Any] | None] = []
         """The thread and the tasks that have a call in progress, outermost first."""
         self._cancelled = False
+
+    @property
+    def in_task(self) -> bool:
+        """Whether the innermost function is an async one."""
+        return isinstance(next(reversed(self._places), None), asyncio.Task)
 
     def run(self, function: Callable[[], Any]) -> Any:
         """Calls the outermost function, if it is a blocking one."""
@@ -61,7 +65,7 @@ class Bridge:
 
     def resolve(self, value: object) -> Any:
         """Awaits a coroutine from the thread. A plain decorator can hide that a function is async."""
-        return self.on_loop(lambda: value) if inspect.iscoroutine(value) else value
+        return self.on_loop(lambda: value) if isinstance(value, CoroutineType) else value
 
     def on_loop(self, function: Callable[[], Awaitable[Any]]) -> Any:
         """Calls an async function from the thread, which runs the calls of `on_thread` meanwhile."""

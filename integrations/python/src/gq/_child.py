@@ -19,7 +19,8 @@ import sys
 import threading
 import time
 import traceback
-from typing import Any, BinaryIO
+from types import FunctionType
+from typing import Any, BinaryIO, NamedTuple
 
 from ._app import Handler
 from ._errors import GqError
@@ -77,11 +78,34 @@ def _read(stream: BinaryIO) -> Any:
     return pickle.loads(stream.read(*LENGTH.unpack(header)))
 
 
+def _rebuild(kind: type[BaseException], arguments: tuple[object, ...], state: dict[str, object]) -> BaseException:
+    error = kind.__new__(kind)
+    error.args = arguments
+    vars(error).update(state)
+    return error
+
+
+class _PortableError(NamedTuple):
+    """Unpickling would pass an error's args to its constructor, which often takes something else."""
+
+    error: BaseException
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _rebuild, (type(self.error), self.error.args, vars(self.error))
+
+
+def _portable(detail: object) -> object:
+    if not isinstance(detail, BaseException) or type(detail).__reduce__ is not BaseException.__reduce__:
+        return detail
+    # The constructors of built-in errors also set fields that are not in their dictionary.
+    return _PortableError(detail) if isinstance(type(detail).__init__, FunctionType) else detail
+
+
 class _Server:
     def __init__(self, connection: socket.socket, handlers: list[Handler[Any, Any]]) -> None:
         self._connection = connection
         self._handlers = handlers
-        self._work: queue.SimpleQueue[tuple[Execution, bool] | None] = queue.SimpleQueue()
+        self._work: queue.SimpleQueue[tuple[Execution, list[str]] | None] = queue.SimpleQueue()
         self._lock = threading.Lock()
         self._current: Execution | None = None
         self._progress_sent = ""
@@ -102,10 +126,10 @@ class _Server:
                 self._finish(outcome, observed)
                 del work, execution, outcome
 
-    def _finish(self, outcome: Outcome, observed: bool) -> None:
+    def _finish(self, outcome: Outcome, observed: list[str]) -> None:
         details = b""
         with contextlib.suppress(BaseException):
-            details = pickle.dumps(outcome.details) if observed else b""
+            details = pickle.dumps([*map(_portable, outcome.details)]) if outcome.event in observed else b""
         for stream in (sys.stdout, sys.stderr):  # A kill would discard their buffers.
             with contextlib.suppress(Exception):
                 stream.flush()

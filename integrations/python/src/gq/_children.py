@@ -19,7 +19,7 @@ from ._errors import GqError
 from ._lease import Lease
 from ._log import LOG
 from ._outcomes import Outcome
-from ._process import ChildProcess, exit_code, start_python
+from ._process import ChildProcess, exit_code, poll, start_python
 from ._recipe import recipe
 
 _GRACE = 0.5
@@ -138,7 +138,7 @@ class Children:
         job = work.lease.job
         outcome = _outcomes.release() if job.cancelled else await self._converse(work, child)
         del self._busy[work.lease]
-        if job.cancelled or child.process.poll() is not None:
+        if job.cancelled or poll(child.process) is not None:
             self._discard(child)
             await exit_code(child.process)
         else:
@@ -149,7 +149,7 @@ class Children:
     async def _converse(self, work: Work, child: ChildProcess) -> Outcome:
         lease, job = work.lease, work.lease.job
         lease.called_at = time.monotonic()
-        child.send("run", self._indexes[work.handler], job._fields, bool(work.handler._hooks.listeners))
+        child.send("run", self._indexes[work.handler], job._fields, [*work.handler._hooks.listeners])
         started = False
         while True:
             match await child.receive():
@@ -171,7 +171,7 @@ class Children:
         """A dead child's connection has no reader while it is idle, and stays open while a fork of the child lives."""
         while True:
             await asyncio.sleep(_CHECK_INTERVAL)
-            for child in [child for child in self._all if child.process.poll() is not None]:
+            for child in [child for child in self._all if poll(child.process) is not None]:
                 self._discard(child)
 
     def _discard(self, child: ChildProcess) -> None:

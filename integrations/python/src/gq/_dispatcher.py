@@ -90,7 +90,7 @@ class Dispatcher:
             elif lease.job.type not in self._handlers:
                 error = LookupError(f"The worker has no handler for the job type {lease.job.type!r}.")
                 self._settle(lease, _outcomes.raised(lease.job, error))
-            elif self._is_running(lease):
+            elif (self._interrupted or lease.suspect) and self._is_running(lease):
                 self._release(lease, delay=_HOLD)
             elif not lease.suspect:
                 self._ready.append(lease)
@@ -214,9 +214,10 @@ class Dispatcher:
 
     def _finish(self, lease: Lease, outcome: Outcome) -> None:
         self._settle(lease, outcome)
-        self._hung.discard(lease)
-        if self._interrupted.get(lease.identity) is lease:
-            del self._interrupted[lease.identity]
+        if self._interrupted or self._hung:
+            self._hung.discard(lease)
+            if self._interrupted.get(lease.identity) is lease:
+                del self._interrupted[lease.identity]
         self._vacate(lease)
 
     def _vacate(self, lease: Lease) -> None:
@@ -225,7 +226,8 @@ class Dispatcher:
         if lease in self.running and lease.started_at is not None:
             self.running.remove(lease)
             self._prefetch.finished(self._loop.time() - lease.started_at)
-            self._end_trial_if_over()
+            if self._trial:
+                self._end_trial_if_over()
         self._dispatch()
 
     def _timed_out(self, lease: Lease, timeout: float) -> None:
@@ -306,10 +308,10 @@ class Dispatcher:
             lease.renewed(requested_at, self._loop.time())
         elif lease.open:
             LOG.info("job cancelled or lease expired type=%r id=%r cause=%s", job.type, job.id, problem["detail"])
-            self._close(lease, _outcomes.release())
+            self._close(lease, _outcomes.lost())
             if lease in self.running:
                 self._interrupt(lease)
-        self._end_trial_if_over()
         if report.renews or lease.suspect:
+            self._end_trial_if_over()
             self._dispatch()
         self.changed.set()

@@ -35,7 +35,7 @@ class Execution:
     def run(self) -> Outcome:
         """Blocks, so it cannot be called on the event loop."""
         try:
-            outcome: Outcome = self._bridge.run(lambda: self._completion(self._call(0)))
+            outcome: Outcome = self._bridge.run(self._call_all)
         except BaseException as error:
             return self._raised(error)
         return outcome
@@ -64,10 +64,19 @@ class Execution:
             return self._handler._invoke(self.job)
         return self._layers[depth].function(self.job, partial(continuation, depth + 1))
 
+    def _call_all(self) -> Outcome:
+        if self._layers or self._handler._is_async:
+            return self._completion(self._call(0))
+        return self._completion(self._bridge.resolve(self._handler._invoke(self.job)))
+
+    def _next_of_blocking(self, depth: int) -> Any:
+        """A plain decorator can hide that middleware is async. Blocking for its next() would stop the event loop."""
+        return self._await(depth) if self._bridge.in_task else self._call(depth)
+
     def _call(self, depth: int) -> Any:
         if self._is_async(depth):
             return self._bridge.on_loop(partial(self._await, depth))
-        return self._bridge.resolve(self._step(depth, self._call))
+        return self._bridge.resolve(self._step(depth, self._next_of_blocking))
 
     async def _await(self, depth: int) -> Any:
         if not self._is_async(depth):
@@ -77,7 +86,7 @@ class Execution:
         return await result if depth < len(self._layers) and asyncio.iscoroutine(result) else result
 
     def _completion(self, result: object) -> Outcome:
-        return _outcomes.completion(self.job, result, self._handler._client.aio._values)
+        return _outcomes.completion(self.job, result, self._handler._values)
 
     def _raised(self, error: BaseException) -> Outcome:
         if self.job.cancelled and isinstance(error, asyncio.CancelledError | GeneratorExit):

@@ -15,7 +15,7 @@ from typing import Any, TypeVar
 
 import aiohttp
 
-from ._threads import Loop, start_daemon
+from ._threads import Loop, start_daemon, threads_are_greenlets
 
 T = TypeVar("T")
 
@@ -75,6 +75,8 @@ class IoThread:
         if not self._started:
             with self._lock:
                 if not self._started:
+                    if threads_are_greenlets() and threading.get_native_id() != threading.main_thread().native_id:
+                        raise RuntimeError("A greenlet of gevent's thread pool would run only during its tasks.")
                     start_daemon("gq-io", self._run)
                     self._started = True
 
@@ -85,15 +87,16 @@ def _abandon(tasks: list[asyncio.Task[T]]) -> None:
 
 
 # Both are keyed by process id, because a forked child inherits neither the thread nor a usable lock.
-_threads: dict[int, IoThread] = {}
+# A thread from before gevent's patches could not wake a greenlet, so it is replaced too.
+_threads: dict[tuple[int, bool], IoThread] = {}
 _locks: dict[int, threading.Lock] = {}
 
 
 def io_thread() -> IoThread:
-    pid = os.getpid()
-    if pid not in _threads:
-        with _locks.setdefault(pid, threading.Lock()):
-            if pid not in _threads:
+    key = os.getpid(), threads_are_greenlets()
+    if key not in _threads:
+        with _locks.setdefault(key[0], threading.Lock()):
+            if key not in _threads:
                 _threads.clear()
-                _threads[pid] = IoThread()
-    return _threads[pid]
+                _threads[key] = IoThread()
+    return _threads[key]

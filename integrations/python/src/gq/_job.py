@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
 from ._codec import Duration, Json, seconds, shorten, stored_bytes
 from ._models import BatchResult, batch_result
+from ._threads import Latch
 from ._values import FORMAT_HEADER, decode
 
 _PROGRESS_MAX = 500
@@ -30,7 +30,7 @@ class Job:
         self._fields = lease
         self._record: Json = lease["record"]
         self._progress = ""
-        self._cancelled = threading.Event()
+        self._cancelled = Latch()
 
     @property
     def key(self) -> str:
@@ -45,9 +45,9 @@ class Job:
         """Raises ValueError if the payload does not have the format that was recorded for it."""
         format = None
         for header in self._record["headers"]:
-            if header["name"] == FORMAT_HEADER:
-                format = header.get("value", {}).get("data")
-        return decode(self.raw_payload, format)
+            if header["name"] == FORMAT_HEADER and "value" in header:
+                format = header["value"]["data"]
+        return decode(stored_bytes(self._record.get("value")), format)
 
     @cached_property
     def headers(self) -> Mapping[str, str]:
@@ -65,7 +65,7 @@ class Job:
     @property
     def cancelled(self) -> bool:
         """Whether the handler should return: after a cancellation, a lost lease, its timeout or the drain timeout."""
-        return self._cancelled.is_set()
+        return self._cancelled.is_set
 
     def wait_cancelled(self, timeout: Duration) -> bool:
         """Sleeps until the job is cancelled or the timeout expires, and returns `cancelled`. For blocking handlers."""

@@ -20,7 +20,9 @@ class Lease:
         self.id: str = fields["lease"]
         self.job = job
         record = fields["record"]
-        self.identity = (self.job.id, self.job.key) if self.job.id else (record["partition"], record["offset"])
+        self.identity = (
+            (job.id, record.get("key", {}).get("data")) if job.id else (record["partition"], record["offset"])
+        )
         """The same for all attempts of a job."""
         self.duration_ms: int = fields["lease_ms"]
         self.timeout: float = fields.get("timeout_ms", 0) / 1000

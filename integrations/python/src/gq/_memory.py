@@ -12,7 +12,7 @@ from ._errors import BrokerError, NotFoundError
 from ._values import FORMAT_HEADER
 
 WORKER = "in-memory"
-_OPTIONS = ("tags", "headers", "timeout_ms", "max_attempts", "backoff_ms", "ttl_ms", "batch")
+_OPTIONS = ("tags", "headers", "timeout_ms", "max_attempts", "backoff_ms", "ttl_ms")
 _DEFAULT_SETTINGS: Json = {
     "lease_ms": 30_000,
     "max_attempts": 5,
@@ -75,6 +75,7 @@ class MemoryQueue:
         known = self.jobs.get((job.id, job.key))
         if known and not (known.state == "cancelled" and fields.get("replace")):
             return {"id": job.id, "created": False} | ({} if known.type == job.type else {"known_type": known.type})
+        job.report["enqueued_ms"] = self.now_ms
         self.jobs[job.id, job.key] = job
         return {"id": job.id, "created": True}
 
@@ -105,6 +106,8 @@ class MemoryQueue:
             job.state, job.report["ended_ms"] = "cancelled", self.now_ms
         elif action == "retry" and state == "dead":
             job.state, job.attempts, job.due_ms, job.report = "pending", 0, self.now_ms, {}
+            job.report["enqueued_ms"] = self.now_ms
+            job.history.clear()
         elif action == "run-now" and state == "scheduled" and not self._awaits_batch(job):
             job.due_ms = self.now_ms
         else:
@@ -125,7 +128,8 @@ class MemoryQueue:
             job.state, job.due_ms = "pending", self.now_ms + details["delay_ms"]
             return
         job.attempts += 1
-        job.history.append({"ended_ms": self.now_ms, "worker": WORKER, "text": next(iter(details.values()), "")})
+        if details or job.history:
+            job.history.append({"ended_ms": self.now_ms, "worker": WORKER, "text": next(iter(details.values()), "")})
         if kind == "complete":
             job.state, reason = "completed", details.get("result_dropped")
             job.report |= {"result_dropped": True, "result_dropped_reason": reason} if reason else details
@@ -141,8 +145,13 @@ class MemoryQueue:
         return "scheduled" if waits else job.state
 
     def status(self, job: StoredJob) -> Json:
-        state = self.state(job)
         payload, format = stored_payload(job.fields)
+        options = {name: job.fields.get(name) for name in _OPTIONS}
+        return self.summary(job) | present(options | {"payload": payload, "payload_format": format})
+
+    def summary(self, job: StoredJob) -> Json:
+        """Returns the status as a list shows it."""
+        state = self.state(job)
         fields = {
             "id": job.id,
             "key": job.key,
@@ -151,11 +160,10 @@ class MemoryQueue:
             "priority": job.fields.get("priority", 0),
             "attempts": job.attempts,
             "history": job.history.copy(),
-            "payload": payload,
-            "payload_format": format,
+            "batch": job.fields.get("batch"),
             "due_ms": job.due_ms if state == "scheduled" and not self._awaits_batch(job) else None,
         }
-        return present(fields | {name: job.fields.get(name) for name in _OPTIONS} | job.report)
+        return present(fields | job.report)
 
     def depth(self) -> Json:
         states = Counter(map(self.state, self.jobs.values()))
@@ -201,5 +209,6 @@ def lease(fields: Json, attempt: int, batch_result: Json | None) -> Json:
     return present(identity | {"attempt": attempt, "batch_result": batch_result, "record": record})
 
 
-def _text(text: str) -> Json:
-    return {"encoding": "utf8", "data": text}
+def _text(value: object) -> Json:
+    """A broker takes a number for its text."""
+    return {"encoding": "utf8", "data": str(value)}

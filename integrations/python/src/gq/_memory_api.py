@@ -7,9 +7,12 @@ import uuid
 from collections.abc import Mapping
 from urllib.parse import unquote
 
-from ._codec import Json, present
-from ._memory import MemoryQueue, not_found
+from ._codec import Json, present, stored_bytes
+from ._errors import BrokerError
+from ._memory import MemoryQueue, not_found, stored_payload
 from ._transport import Request
+
+_JOB_BYTES_MAX = 1 << 20
 
 
 def respond(queue: MemoryQueue, request: Request) -> Json:
@@ -17,9 +20,9 @@ def respond(queue: MemoryQueue, request: Request) -> Json:
     _, _, _, *resource = map(unquote, request.path.split("/"))
     match request.method, *resource:
         case "POST", "jobs":
-            return queue.add(body)
+            return queue.add(_checked(body))
         case "POST", "enqueue":
-            return {"items": [queue.add(item) for item in body["items"]]}
+            return {"items": [queue.add(item) for item in [*map(_checked, body["items"])]]}
         case "GET", "jobs":
             return {"items": _list_jobs(queue, request.query)}
         case "GET", "jobs", id:
@@ -28,7 +31,9 @@ def respond(queue: MemoryQueue, request: Request) -> Json:
             queue.change(queue.find(id, request.query["key"]), action)
             return {}
         case "POST", "batches", name, "seal":
-            return queue.add(body | {"id": _completion_id(name)}, name)
+            if body.keys() & {"id", "key", "delay_ms", "run_at_ms"}:
+                raise _invalid("A completion job can have no id, key, delay_ms or run_at_ms.")
+            return queue.add(_checked(body) | {"id": _completion_id(name)}, name)
         case "GET", "batches", name:
             return _batch(queue, name)
         case "GET", "named-schedules":
@@ -44,9 +49,24 @@ def respond(queue: MemoryQueue, request: Request) -> Json:
     return {"settings": dict(queue.settings), "depth": queue.depth(), "unavailable_partitions": []}
 
 
+def _invalid(detail: str) -> BrokerError:
+    return BrokerError("GQ-1200", "INVALID_REQUEST", detail)
+
+
+def _checked(job: Json) -> Json:
+    """Rejects the most common mistakes that a broker with the default settings would."""
+    if job.get("id") == "":
+        raise _invalid("id: '' (expected: 1 to 255 characters)")
+    if job.get("delay_ms") and "run_at_ms" in job:
+        raise _invalid("A job can have either delay_ms or run_at_ms.")
+    if (size := len(stored_bytes(stored_payload(job)[0]))) > _JOB_BYTES_MAX:
+        raise BrokerError("GQ-1206", "MESSAGE_TOO_LARGE", f"payload: {size} bytes (expected: <= {_JOB_BYTES_MAX})")
+    return job
+
+
 def _list_jobs(queue: MemoryQueue, query: Mapping[str, object]) -> list[Json]:
     wanted = present({name: query[name] for name in ("state", "type", "key", "batch")})
-    jobs = [job for job in map(queue.status, queue.jobs.values()) if wanted.items() <= job.items()]
+    jobs = [job for job in map(queue.summary, queue.jobs.values()) if wanted.items() <= job.items()]
     return jobs[::-1] if query["order"] == "newest" else jobs
 
 

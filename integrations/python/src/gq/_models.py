@@ -77,6 +77,8 @@ def job_fields(job: NewJob, values: Values) -> Json:
         "backoff_ms": delays_millis("backoff", job.backoff),
         "ttl_ms": millis("ttl", job.ttl),
     }
+    if fields["ttl_ms"] == 0:  # A broker would take it for no limit.
+        raise ValueError(f"ttl: {job.ttl} (expected: a positive duration, or None for no limit)")
     return present(fields) | values.payload_fields(job.payload)
 
 

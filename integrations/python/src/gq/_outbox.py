@@ -34,6 +34,15 @@ class Report(NamedTuple):
     drops_result: bool
 
 
+def _item(lease: Lease, settlement: Json) -> bytes:
+    """Writes the usual completion directly, because the general encoder has a setup cost for each object."""
+    completion = settlement.get("complete")
+    if completion is None or "result_dropped" in completion:
+        return to_json({"lease": lease.id, **settlement})
+    result = b'"result":%b' % to_json(completion["result"]) if completion else b""
+    return b'{"lease":%b,"complete":{%b}}' % (to_json(lease.id), result)
+
+
 class Outbox:
     """Sends immediately when idle, and otherwise gathers what arrives during a request. Used on the I/O thread.
 
@@ -53,7 +62,7 @@ class Outbox:
         return self.unconfirmed > _BACKLOG_ITEMS or self._bytes > _BACKLOG_BYTES
 
     def add(self, lease: Lease, settlement: Json) -> None:
-        item = to_json({"lease": lease.id, **settlement})
+        item = _item(lease, settlement)
         report = Report(lease, "extend" in settlement, item, "result_dropped" in settlement.get("complete", ()))
         self.unconfirmed += 1
         self._bytes += len(report.item)

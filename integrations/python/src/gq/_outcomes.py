@@ -13,7 +13,7 @@ from types import FrameType, TracebackType
 from typing import NamedTuple
 
 from ._codec import RESULT_BYTES_MAX, Json, millis, shorten
-from ._errors import PermanentError, RetryError, Snooze
+from ._errors import GqError, PermanentError, RetryError, Snooze
 from ._hooks import EventName
 from ._job import Job
 from ._log import LOG
@@ -57,6 +57,11 @@ def _result_fields(result: object, values: Values) -> Json:
 
 def release(delay: float = 0) -> Outcome:
     return Outcome({"release": {"delay_ms": int(delay * 1000)}}, "released")
+
+
+def lost() -> Outcome:
+    """Only for listeners, because the worker no longer holds the lease."""
+    return Outcome({}, "failed", (GqError("The job was cancelled, or its lease expired."),))
 
 
 def raised(job: Job, error: BaseException) -> Outcome:

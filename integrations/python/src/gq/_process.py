@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ._child import LENGTH, frame
-from ._threads import call_on_daemon
+from ._threads import call_on_daemon, letting_greenlets_run
 
 _BOOTSTRAP = "import sys; sys.path[:] = sys.argv[2:]; from gq._child import main; main(int(sys.argv[1]))"
 
@@ -25,8 +25,13 @@ async def start_python(arguments: Sequence[str], **options: Any) -> subprocess.P
     return await call_on_daemon("gq-starter", lambda: subprocess.Popen(command, start_new_session=True, **options))
 
 
+def poll(process: subprocess.Popen[bytes]) -> int | None:
+    with letting_greenlets_run():
+        return process.poll()
+
+
 async def exit_code(process: subprocess.Popen[bytes]) -> int:
-    while (code := process.poll()) is None:
+    while (code := poll(process)) is None:
         await asyncio.sleep(0.01)
     return code
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import importlib
 import multiprocessing.spawn
 import os
+import pickle
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
@@ -24,12 +25,21 @@ class _Description(NamedTuple):
     hooks: list[str]
 
 
+class _Wanted(NamedTuple):
+    """A factory can build several apps that look alike, so only their order distinguishes them."""
+
+    description: _Description
+    position: int
+    alike: int
+
+
 @dataclass(frozen=True)
 class Recipe:
     main: dict[str, Any]
     """The worker's main module, in the form of multiprocessing."""
-    steps: Sequence[Callable[[], object]]
-    handlers: Sequence[_Description]
+    steps: Sequence[bytes]
+    """Pickled, because loading one imports its module, which must not happen before the main module's first lines."""
+    handlers: Sequence[_Wanted]
 
     def load(self) -> list[Handler[Any, Any]]:
         """Called in the child. Returns the handlers in the order in which they were described."""
@@ -37,7 +47,7 @@ class Recipe:
         _loading = True
         multiprocessing.spawn.prepare(self.main)
         for step in self.steps:
-            step()
+            pickle.loads(step)()
         _loading = False
         return [_find(wanted) for wanted in self.handlers]
 
@@ -52,7 +62,7 @@ def recipe(handlers: Sequence[Handler[Any, Any]], first_steps: Sequence[Callable
     functions = [function for handler in handlers for function in (handler._function, *_hooks(handler))]
     modules = dict.fromkeys(getattr(function, "__module__", None) for function in functions)
     imports = [partial(importlib.import_module, name) for name in modules if name and name != "__main__"]
-    return Recipe(main, [*first_steps, *setup, *imports], [_describe(handler) for handler in handlers])
+    return Recipe(main, [*map(pickle.dumps, [*first_steps, *setup, *imports])], [*map(_want, handlers)])
 
 
 def reject_worker_in_import() -> None:
@@ -73,13 +83,28 @@ def _describe(handler: Handler[Any, Any]) -> _Description:
     return _Description(handler._client.queue, handler.type, _name(handler._function), [*map(_name, _hooks(handler))])
 
 
-def _find(wanted: _Description) -> Handler[Any, Any]:
-    problem = f"The handler for {wanted.type!r} does not exist there."
-    for app in APPS:
-        if handler := app._handlers.get(wanted.type):
-            found = _describe(handler)
-            if found == wanted:
-                return handler
-            if found._replace(hooks=wanted.hooks) == wanted:
-                problem = f"The middleware of {wanted.type!r} is {found.hooks} there, instead of {wanted.hooks}."
+def _of_type(type: str) -> list[Handler[Any, Any]]:
+    return [app._handlers[type] for app in [*APPS] if type in app._handlers]
+
+
+def _alike(description: _Description) -> list[Handler[Any, Any]]:
+    return [handler for handler in _of_type(description.type) if _describe(handler) == description]
+
+
+def _want(handler: Handler[Any, Any]) -> _Wanted:
+    description = _describe(handler)
+    alike = _alike(description)
+    return _Wanted(description, alike.index(handler), len(alike))
+
+
+def _find(wanted: _Wanted) -> Handler[Any, Any]:
+    description = wanted.description
+    if len(alike := _alike(description)) == wanted.alike:
+        return alike[wanted.position]
+    problem = f"The handler for {description.type!r} does not exist there."
+    for found in map(_describe, _of_type(description.type)):
+        if found._replace(hooks=description.hooks) == description:
+            problem = f"The middleware of {description.type!r} is {found.hooks} there, instead of {description.hooks}."
+    if alike:
+        problem = f"{len(alike)} apps have the handler for {description.type!r} there, instead of {wanted.alike}."
     raise GqError(f"{problem} Register handlers and middleware while their module is imported.")

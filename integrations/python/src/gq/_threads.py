@@ -21,6 +21,27 @@ def threads_are_greenlets() -> bool:
     return bool(monkey and monkey.is_module_patched("threading"))
 
 
+class Latch:
+    """An Event that is never cleared, and far cheaper to create. Only one thread may set it."""
+
+    __slots__ = ("_closed", "is_set")
+
+    def __init__(self) -> None:
+        self.is_set = False
+        self._closed = threading.Lock()
+        self._closed.acquire()
+
+    def set(self) -> None:
+        if not self.is_set:
+            self.is_set = True
+            self._closed.release()
+
+    def wait(self, timeout: float) -> bool:
+        if not self.is_set and self._closed.acquire(timeout=min(timeout, threading.TIMEOUT_MAX)):
+            self._closed.release()
+        return self.is_set
+
+
 def start_daemon(name: str, target: Callable[[], object]) -> None:
     """Raises RuntimeError if no thread is available, as in atexit on Python 3.12."""
     if threads_are_greenlets():
@@ -51,9 +72,19 @@ def letting_greenlets_run() -> Iterator[None]:
 _Selector: Any = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
 
+def _thread_selector() -> Any:
+    """gevent can patch poll without patching threads. Its poll fails on a thread that has no other greenlet."""
+    selector = _Selector()
+    if (monkey := sys.modules.get("gevent.monkey")) and isinstance(selector, selectors.PollSelector):
+        vars(selector)["_selector"] = monkey.get_original("select", "poll")()
+    return selector
+
+
 class _GreenletSelector(_Selector):  # type: ignore[misc]
     def select(self, timeout: float | None = None) -> Any:
         pid = os.getpid()
+        if hasattr(poll := getattr(self, "_selector", None), "loop"):  # gevent's pool may have used it with its own.
+            vars(poll)["loop"] = sys.modules["gevent"].get_hub().loop
         with letting_greenlets_run():
             ready = super().select(timeout)
             while os.getpid() != pid:  # Unlike a thread, a greenlet survives a fork, and would read the parent's data.
@@ -65,7 +96,7 @@ class Loop(asyncio.SelectorEventLoop):
     """Resolves names without the default executor, which Python shuts down when the main thread returns."""
 
     def __init__(self) -> None:
-        super().__init__(_GreenletSelector() if threads_are_greenlets() else _Selector())
+        super().__init__(_GreenletSelector() if threads_are_greenlets() else _thread_selector())
         self.displaced: asyncio.AbstractEventLoop | None = None
         """The loop that another greenlet was running when this one resumed."""
 

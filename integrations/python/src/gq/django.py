@@ -17,6 +17,7 @@ from ._app import App
 from ._blocking import Client, JobHandle, run_to_end
 from ._log import LOG
 from ._models import NewJob
+from ._threads import threads_are_greenlets
 
 __all__ = ["enqueue_on_commit", "install"]
 
@@ -62,6 +63,9 @@ def _thread_scope() -> Iterator[None]:
 @contextlib.asynccontextmanager
 async def _task_scope() -> AsyncIterator[None]:
     """The task's queries get a thread of their own, as in an async view. Its connections cannot outlast it."""
+    if threads_are_greenlets():  # Starting that thread would make the queries of blocking handlers fail.
+        yield
+        return
     async with ThreadSensitiveContext():  # type: ignore[no-untyped-call]
         try:
             yield

@@ -24,6 +24,7 @@ from ._hooks import Scopes
 from ._job import Job
 from ._memory import MemoryQueue, StoredJob, lease, stored_payload
 from ._models import BatchResult, NewJob, job_fields
+from ._outcomes import lost
 from ._threads import loop_on_daemon
 from ._transport import Request
 from ._values import Encoder, Values, decode
@@ -117,7 +118,11 @@ class InMemoryQueue:
             job = memory.find(id, key)
 
         def is_needed(other: StoredJob) -> bool:
-            return other is job or other in memory.members(job.awaited_batch)
+            return other is job or (
+                job.awaited_batch is not None
+                and other.fields.get("batch") == job.awaited_batch
+                and memory.jobs.get((other.id, other.key)) is other
+            )
 
         with contextlib.nullcontext(loop) if loop else loop_on_daemon() as handler_loop:
             while not job.ended:
@@ -162,14 +167,10 @@ class InMemoryQueue:
         outcome = execution.context(contextvars.copy_context()).run(execution.run)
         with self._changed:
             del self._running[stored]
-            if job._progress:
-                stored.report["progress"] = job._progress
             self._queues[job.queue].settle(stored, outcome.settlement)
             self._changed.notify_all()
-        if job.cancelled:
-            notify(handler._hooks, "released", job, (), loop, Scopes())
-        else:
-            notify(handler._hooks, outcome.event, job, outcome.details, loop, Scopes())
+        ending = lost() if job.cancelled else outcome
+        notify(handler._hooks, ending.event, job, ending.details, loop, Scopes())
         for detail in outcome.details:
             # Ctrl-C and pytest's own outcomes, such as pytest.fail, are meant for the test.
             if outcome.event == "failed" and not isinstance(detail, Exception | SystemExit | asyncio.CancelledError):
