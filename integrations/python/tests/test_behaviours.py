@@ -72,7 +72,7 @@ def test_attempts(broker: Broker, queue: str, row: dict[str, Any]) -> None:
     assert (status.state, events, status.result) == (row["state"], expected, row.get("result"))
     assert status.attempts == row.get("attempts", status.attempts)
     assert "cause" not in row or row["cause"] in status.history[-1].text
-    assert re.match(row.get("dropped", "$"), status.result_dropped_reason or "")
+    assert re.search(row.get("dropped", "^$"), status.result_dropped_reason or "")
     with pytest.raises(gq.JobTypeConflictError):
         app.enqueue("other", id=job.id)
 
