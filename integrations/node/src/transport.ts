@@ -21,6 +21,22 @@ export interface Request {
   /** Set if a repetition is harmful after an attempt that may have taken effect. */
   atMostOnce?: boolean;
   signal?: AbortSignal;
+  /** Sends each attempt in place of the transport, which sends it too if this returns no response. */
+  relay?: (request: HttpRequest, signal: AbortSignal) => Promise<HttpResponse | undefined>;
+}
+
+export interface HttpRequest {
+  origin: string;
+  path: string;
+  method: Request['method'];
+  headers: Record<string, string>;
+  body: string | undefined;
+}
+
+export interface HttpResponse {
+  statusCode: number;
+  headers: Record<string, string | string[] | undefined>;
+  text: string;
 }
 
 /** Answers the requests of one queue. */
@@ -189,21 +205,26 @@ export class Transport implements Sender {
     authorization: string | undefined,
     signal: AbortSignal,
   ): Promise<unknown> {
-    const { statusCode, headers, body } = await this.#agent.request({
+    const sent: HttpRequest = {
       origin: url.origin,
       path: `${url.pathname.replace(/\/$/, '')}/api/v1${request.path}${queryOf(request)}`,
       method: request.method,
-      headers: { ...HEADERS, authorization },
+      headers: { ...HEADERS, ...(authorization && { authorization }) },
       body: typeof request.body === 'function' ? request.body() : request.body,
-      signal,
-    });
-    const text = await body.text();
+    };
+    const relayed = request.relay && (await request.relay(sent, signal));
+    const { statusCode, headers, text } = relayed ?? (await this.#request(sent, signal));
     const type = String(headers['content-type']);
     if (statusCode === 204) return undefined;
     const json = /^application\/(problem\+)?json/.test(type) ? jsonOf(text) : undefined;
     if (statusCode < 300 && json) return json;
     const retryAfterMs = Number(headers['retry-after']) * 1_000 || 0;
     throw isProblem(json) ? errorOf(json, retryAfterMs) : foreignError(url, statusCode, retryAfterMs);
+  }
+
+  async #request(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
+    const { statusCode, headers, body } = await this.#agent.request({ ...request, signal });
+    return { statusCode, headers, text: await body.text() };
   }
 
   #connectionError(url: URL, cause: unknown): GqError {

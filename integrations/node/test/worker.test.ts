@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
 import { cpSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { describe, test } from 'node:test';
+import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { JobCancelledError, JobFailedError, Queue, ResultDroppedError, RetryError, TimeoutError } from 'gq-jobs';
 import { collect, gate, newQueue, range, rest, URL, useBroker } from './support/broker.js';
@@ -469,6 +469,54 @@ describe('a worker', { concurrency: 4 }, () => {
     await eventually(async () => (await queue.counts()).completed === 100);
     const held = (await collect(queue.list({ order: 'oldest' }))).slice(0, 51);
     assert.deepEqual([held.map(({ attempts }) => attempts), worker.stderr], [Array(51).fill(1), '']);
+  });
+
+  /** Returns a job that the worker has leased while its event loop is blocked. */
+  async function leaseDuringBlock(t: TestContext, settings: object) {
+    const [queue, other] = [await newQueue(t, settings), await newQueue(t)];
+    const [polling, blocked] = [gate(), gate()];
+    const urls = await startProxy(t, async (exchange) => {
+      if (exchange.path.endsWith(`/${queue.name}/leases`)) {
+        polling.open();
+        await blocked;
+      }
+      await pass(exchange);
+    });
+    const worker = spawnWorker(urls, queue.name, { others: [other.name] });
+    t.after(() => worker.kill());
+    await polling;
+    await other.enqueue('blockUntilFile', queue.name);
+    await worker.printed('started');
+    const job = await queue.enqueue('double', 1);
+    blocked.open();
+    await eventually(async () => (await job.status())?.startedAt);
+    return { queue, worker, job, unblock: () => writeFileSync(queue.name, '') };
+  }
+
+  test('uses no attempt of a job that arrives while the event loop is blocked', async (t) => {
+    const { job, unblock } = await leaseDuringBlock(t, { lease_ms: 3_000, max_attempts: 1 });
+    await eventually(async () => (await job.status())?.state !== 'in_flight');
+    unblock();
+    assert.equal(await job.result(), 2);
+  });
+
+  timing('does not start a job that was cancelled while the event loop was blocked', async (t) => {
+    const { queue, worker, job, unblock } = await leaseDuringBlock(t, {});
+    await job.cancel();
+    await sleep(300);
+    unblock();
+    await (await queue.enqueue('double', 1)).result();
+    assert.ok(!worker.stdout.includes(job.id));
+  });
+
+  slow('starts jobs beside a handler that seldom yields', async (t) => {
+    const queue = await newQueue(t);
+    await queue.enqueue('seldomYields', queue.name);
+    const worker = spawnWorker(URL, queue.name, { concurrency: 2 });
+    t.after(() => worker.kill());
+    await worker.printed('started');
+    const job = await queue.enqueue('block', 0);
+    await job.result({ timeoutMs: 60_000 });
   });
 
   slow('lets the lease of a blocking handler expire after its timeout, and names the cause', async (t) => {

@@ -3,13 +3,23 @@ import { Worker } from 'node:worker_threads';
 import { messageOf } from '../errors.js';
 import type { Logger } from '../logger.js';
 import { plainThread } from '../plain-thread.js';
-import type { Route } from '../transport.js';
+import type { HttpRequest, HttpResponse, Route } from '../transport.js';
 import type * as wire from '../wire.js';
 import { SharedLeases, sharedNow } from './shared-leases.js';
 
 export type KeeperMessage =
   | { keeper: number; route: Route | undefined; path: string }
-  | { keeper: number; leases: string[]; leaseMs: number; receivedAt: number; buffer: SharedArrayBuffer };
+  | { keeper: number; leases: string[]; leaseMs: number; receivedAt: number; buffer: SharedArrayBuffer }
+  | { keeper: number; poll: number; request: HttpRequest; buffer: SharedArrayBuffer }
+  | { keeper: number; abort: number };
+
+export type Relayed = HttpResponse & { receivedAt: number };
+
+/** It has no response if the request has failed. */
+export interface KeeperReply {
+  poll: number;
+  response?: Relayed;
+}
 
 /** Converts a value of `performance.now()` to the shared clock. */
 export const CLOCK_OFFSET = sharedNow() - performance.now();
@@ -18,6 +28,9 @@ export const CLOCK_OFFSET = sharedNow() - performance.now();
 let thread: Worker | undefined;
 let users = 0;
 let keepers = 0;
+let polls = 0;
+/** What awaits each poll that the thread has not yet replied to. */
+const pending = new Map<number, (response?: Relayed) => void>();
 
 /** Shows a queue's leases to a thread, which renews them if a handler blocks the event loop. See keeper-main. */
 export class Keeper {
@@ -30,6 +43,26 @@ export class Keeper {
     this.#path = path;
     this.#route = route;
     if (users++ === 0) thread = start(logger);
+  }
+
+  /**
+   * Sends a lease request from the thread, which releases the jobs if the event loop is too busy to take them. Returns
+   * undefined if the request fails or the thread is missing. `receivedAt` is a value of `performance.now()`.
+   */
+  async relay(request: HttpRequest, signal: AbortSignal): Promise<Relayed | undefined> {
+    if (!thread) return undefined;
+    const poll = ++polls;
+    const claim = new SharedLeases(1); // stands for all leases of the response
+    const abort = () => this.#post({ keeper: this.#id, abort: poll });
+    this.refresh();
+    this.#post({ keeper: this.#id, poll, request, buffer: claim.buffer });
+    signal.addEventListener('abort', abort);
+    const response = await new Promise<Relayed | undefined>((resolve) => pending.set(poll, resolve));
+    pending.delete(poll);
+    signal.throwIfAborted();
+    if (!response) return undefined;
+    const text = claim.hold(0) ? response.text : '{"items":[]}';
+    return { ...response, text, receivedAt: response.receivedAt - CLOCK_OFFSET };
   }
 
   /** @param requestedAt when the leases began at the earliest */
@@ -57,12 +90,19 @@ export class Keeper {
 
   close(): void {
     this.#post({ keeper: this.#id, route: undefined, path: this.#path });
-    if (--users === 0) void thread?.terminate();
+    if (--users > 0) return;
+    void thread?.terminate();
+    dropThread();
   }
 
   #post(message: KeeperMessage): void {
     thread?.postMessage(message);
   }
+}
+
+function dropThread(): void {
+  thread = undefined;
+  for (const resolve of pending.values()) resolve();
 }
 
 function start(logger: Logger): Worker | undefined {
@@ -72,7 +112,10 @@ function start(logger: Logger): Worker | undefined {
         `external. ${messageOf(error)}`,
     );
   try {
-    const started = new Worker(join(__dirname, 'keeper-main.js'), plainThread()).on('error', warn);
+    const started: Worker = new Worker(join(__dirname, 'keeper-main.js'), plainThread())
+      .on('message', ({ poll, response }: KeeperReply) => pending.get(poll)?.(response))
+      .on('error', warn)
+      .on('exit', () => thread === started && dropThread());
     started.unref();
     return started;
   } catch (error) {

@@ -26,6 +26,10 @@ export class SharedLeases {
     this.#states = new Int32Array(buffer, 16 * count, count);
   }
 
+  waits(index: number): boolean {
+    return Atomics.load(this.#states, index) === WAITING;
+  }
+
   ended(index: number): boolean {
     return Atomics.load(this.#states, index) === ENDED;
   }

@@ -44,6 +44,7 @@ export class Dispatcher {
   readonly #sources: Sources;
   #ticker: NodeJS.Timeout | undefined;
   #tickMs = Infinity;
+  #tickedAt = 0;
   #suspect: { lease: Lease; started: boolean } | undefined;
   #turnEndsAt: number | undefined;
   #drainEndsAt: number | undefined;
@@ -92,13 +93,17 @@ export class Dispatcher {
 
   #tick(): void {
     const now = performance.now();
+    const late = now - this.#tickedAt > 1.5 * TICK_MS;
+    this.#tickedAt = now;
     this.#sources.refreshKeepers();
     this.#runner.review(now);
     for (const { lease, abortedAt } of this.#runner.running) {
       const reports = lease.progress !== lease.progressSent && now - lease.renewedAt >= PROGRESS_MS;
       if (abortedAt === undefined && (reports || lease.used(now) >= 1 / 3)) this.#renew(lease);
     }
-    if (this.#releaseBacklog(now - HOLD_MS)) this.#pace.reset();
+    // A job that has a slot waits only for its confirmation, which takes long if handlers seldom yield.
+    const confirming = late && this.#backlog.peek()?.renewing && this.#freeSlots() > 0;
+    if (!confirming && this.#releaseBacklog(now - HOLD_MS)) this.#pace.reset();
     const suspect = this.#suspect;
     if (suspect && !suspect.started) {
       const overheld = !this.#exclusive() && now - suspect.lease.receivedAt >= HOLD_MS;
@@ -144,15 +149,16 @@ export class Dispatcher {
     if (!lease) return false;
     const now = performance.now();
     if (!this.#withinTurn(now)) return false;
-    if (!lease.lost && !this.#confirmed(lease, now)) {
+    const held = !lease.lost && lease.hold();
+    if (held && !this.#confirmed(lease, now)) {
       const next = suspect ? [lease] : this.#backlog.first(Math.max(this.#freeSlots(), this.#pace.prefetch));
       if (!lease.renewing) for (const waiting of next) this.#renew(waiting);
       return false;
     }
     if (suspect) suspect.started = true;
     else this.#backlog.shift();
-    if (lease.lost || !lease.hold()) this.#settle(lease, undefined);
-    else void this.#runner.run(lease, now);
+    if (held) void this.#runner.run(lease, now);
+    else this.#settle(lease, undefined);
     return true;
   }
 

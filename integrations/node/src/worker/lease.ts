@@ -20,12 +20,12 @@ export class Lease {
   #shared: SharedLeases | undefined;
   #index = 0;
 
-  constructor(endpoint: Endpoint, item: wire.Lease, requestedAt: number, now: number) {
+  constructor(endpoint: Endpoint, item: wire.Lease, requestedAt: number, arrivedAt: number, now: number) {
     this.endpoint = endpoint;
     this.item = item;
     this.receivedAt = now;
     this.renewedAt = requestedAt;
-    this.confirmedAt = now;
+    this.confirmedAt = arrivedAt;
   }
 
   get jobId(): string {

@@ -3,6 +3,7 @@ import { ITEMS_MAX } from '../batcher.js';
 import type { Endpoint } from '../endpoint.js';
 import { GqError, hasCode, messageOf } from '../errors.js';
 import type { Keeper } from '../keeper/keeper.js';
+import type { Request } from '../transport.js';
 import type * as wire from '../wire.js';
 import { Lease } from './lease.js';
 
@@ -68,13 +69,19 @@ export class Poller {
   }
 
   async #lease(max: number, waitMs: number): Promise<Lease[]> {
-    const request = {
-      method: 'POST' as const,
+    let arrivedAt: number | undefined;
+    const request: Request = {
+      method: 'POST',
       path: `${this.#endpoint.path}/leases`,
       body: JSON.stringify({ ...this.#identity(), max, wait_ms: waitMs }),
       waitMs,
       deadline: Infinity,
       signal: this.#abandoned,
+      relay: async (sent, signal) => {
+        const response = await this.keeper?.relay(sent, signal);
+        arrivedAt = response?.receivedAt;
+        return response;
+      },
     };
     const requestedAt = performance.now();
     // A running worker must not bring back a queue that an operator has deleted.
@@ -86,7 +93,9 @@ export class Poller {
     this.#loggedAt = undefined;
     const now = performance.now();
     const shared = page.items.length > 0 ? this.keeper?.watch(page.items, requestedAt) : undefined;
-    return page.items.map((item, index) => new Lease(this.#endpoint, item, requestedAt, now).share(shared, index));
+    return page.items.map((item, index) =>
+      new Lease(this.#endpoint, item, requestedAt, arrivedAt ?? now, now).share(shared, index),
+    );
   }
 
   async #recover(error: unknown): Promise<void> {

@@ -6,10 +6,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue } from 'gq-jobs';
 import { onExit } from 'signal-exit';
 
-const { listens, module, host, ...options } = JSON.parse(String(process.argv[3]));
+const { listens, module, host, others = [], ...options } = JSON.parse(String(process.argv[3]));
 if (listens) createServer().listen(0, '127.0.0.1');
 
-const worker = new Queue(process.argv[2]).work(
+const worker = Queue.work(
+  [process.argv[2], ...others].map((name) => new Queue(name)),
   module ?? {
     async double({ id, payload }) {
       console.log(`started ${id}`);
@@ -32,6 +33,10 @@ const worker = new Queue(process.argv[2]).work(
     blockUntilFile({ id, payload }) {
       console.log(`started ${id}`);
       while (!existsSync(payload)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    },
+    async seldomYields({ id, payload }) {
+      console.log(`started ${id}`);
+      while (!existsSync(payload)) await sleep(0, Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_200));
     },
     crash() {
       process.kill(process.pid, 'SIGKILL');
