@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
 import { describe, type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { context, SpanKind, SpanStatusCode } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';
@@ -43,6 +44,19 @@ describe('the hooks of an attempt', { concurrency: 4 }, () => {
     queue.work({ a: ({ signal }) => once(signal, 'abort') }).use((_, next) => next().catch((e) => seen.push(e)));
     await assert.rejects((await queue.enqueue('a', 1, { timeoutMs: 500, maxAttempts: 1 })).result(), /TimeoutError/);
     assert.ok((await eventually(() => seen[0])) instanceof TimeoutError);
+  });
+
+  test('wait for the handler of middleware that does not return next()', async (t) => {
+    const queue = await newQueue(t, { max_attempts: 1 });
+    queue
+      .work({
+        slow: () => sleep(50, 'sent'),
+        rejects: () => sleep(50).then(() => assert.fail('declined')),
+        throws: () => assert.fail('declined'),
+      })
+      .use((_, next) => void next());
+    assert.equal(await (await queue.enqueue('slow')).result(), 'sent');
+    for (const type of ['rejects', 'throws']) await assert.rejects((await queue.enqueue(type)).result(), /declined/);
   });
 
   test('end each attempt with exactly one event, and snooze without using an attempt', async (t) => {

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { describe, test } from 'node:test';
 import { type JobHandle, PermanentError, ResultDroppedError } from 'gq-jobs';
-import { URL as BROKER, newQueue, range, recordEvents, useBroker } from './support/broker.js';
+import { URL as BROKER, gate, newQueue, range, recordEvents, useBroker } from './support/broker.js';
 import { eventually, isAlive, spawnWorker } from './support/processes.js';
 
 const HANDLERS = new URL('./support/handlers.js', import.meta.url);
@@ -101,6 +101,22 @@ describe('handlers in a module', { concurrency: 4 }, () => {
     events.length = 0;
     await (await queue.enqueue('where', 1, { timeoutMs: 1_000 })).result();
     assert.deepEqual(events.slice(0, 3), ['started', 'released', 'started']);
+  });
+
+  test('are killed if middleware gives up on them', async (t) => {
+    const queue = await newQueue(t, { max_attempts: 1 });
+    const impatient = gate();
+    queue
+      .work(HANDLERS, { concurrency: 1 })
+      .use((job, next) =>
+        job.type === 'compute' ? Promise.race([next(), impatient.then(() => assert.fail('too slow'))]) : next(),
+      );
+    const job = await queue.enqueue('compute', queue.name);
+    const pid = Number.parseInt(String(await progressOf(job)), 10);
+    impatient.open();
+    await assert.rejects(job.result(), /too slow/);
+    assert.equal(isAlive(pid), false);
+    await (await queue.enqueue('where')).result();
   });
 
   test('run on every processor by default', async (t) => {

@@ -6,7 +6,7 @@ import { invalid } from '../checks.js';
 import { completionOf } from '../codec.js';
 import type { Encoder } from '../encoder.js';
 import { LocalHandlers } from '../worker/handlers.js';
-import { type Middleware, wrap } from '../worker/hooks.js';
+import { type Middleware, overtakenError, wrap } from '../worker/hooks.js';
 import { RunningJob } from '../worker/running-job.js';
 import { endWithParent } from './orphan.js';
 import { pack, unpack } from './packed-error.js';
@@ -75,7 +75,8 @@ async function main(): Promise<void> {
     await send({ gq: 'started' });
     try {
       const job = new RunningJob({ name: queue, encoder }, item, { signal, report });
-      const call = () => wrap(middleware, job, () => handlers.run({ job }));
+      const handler = async () => handlers.run({ job });
+      const call = () => wrap(middleware, job, handler, () => controller.abort(overtakenError()));
       const result = await new AsyncResource('gq.job').runInAsyncScope(call);
       void send({ gq: 'returned', completion: completionOf(result, encoder) });
     } catch (error) {

@@ -1,5 +1,5 @@
 import { invalid } from '../checks.js';
-import { messageOf } from '../errors.js';
+import { JobCancelledError, messageOf } from '../errors.js';
 import type { Logger } from '../logger.js';
 import type { Job } from './job.js';
 
@@ -19,13 +19,48 @@ export interface WorkerEvents {
 
 export type Listener<Name extends keyof WorkerEvents> = (...values: WorkerEvents[Name]) => unknown;
 
-/** @internal Runs the handler inside the middleware, of which the first is outermost. */
-export function wrap(middleware: readonly Middleware[], job: Job, handler: () => unknown): Promise<unknown> {
+/**
+ * @internal Runs the handler inside the middleware, of which the first is outermost. It settles only once the handler has.
+ *
+ * @param overtaken is called with the outcome if that is decided while the handler still runs, and should abort it
+ */
+export async function wrap(
+  middleware: readonly Middleware[],
+  job: Job,
+  handler: () => Promise<unknown>,
+  overtaken: (outcome: PromiseSettledResult<unknown>) => void,
+): Promise<unknown> {
+  const running = new Set<Promise<unknown>>();
   const step = async (index: number): Promise<unknown> => {
     const current = middleware[index];
-    return current ? current(job, () => step(index + 1)) : handler();
+    if (!current) return handler();
+    let pending: Promise<unknown> | undefined;
+    const value = await current(job, () => {
+      const rest: Promise<unknown> = step(index + 1).finally(() => {
+        running.delete(rest);
+        if (pending === rest) pending = undefined;
+      });
+      running.add(rest);
+      pending = rest;
+      return rest;
+    });
+    if (!pending) return value;
+    // Middleware in the style of Express calls next() without returning it, which must not complete the job.
+    const result = await pending;
+    return value === undefined ? result : value;
   };
-  return step(0);
+  const [outcome] = await Promise.allSettled([step(0)]);
+  if (running.size > 0) {
+    overtaken(outcome);
+    await Promise.allSettled(running);
+  }
+  if (outcome.status === 'rejected') throw outcome.reason;
+  return outcome.value;
+}
+
+/** @internal The reason with which a handler is aborted if middleware has not waited for it. */
+export function overtakenError(): Error {
+  return new JobCancelledError('Middleware has ended the attempt.');
 }
 
 /** @internal A worker's middleware and listeners. The lists are replaced on a change, so a running attempt is unaffected. */

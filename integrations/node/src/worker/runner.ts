@@ -5,7 +5,7 @@ import type { Logger } from '../logger.js';
 import { Attempt, GRACE_MS } from './attempt.js';
 import { causeOf } from './cause.js';
 import type { Executor } from './executor.js';
-import { type Hooks, wrap } from './hooks.js';
+import { type Hooks, overtakenError, wrap } from './hooks.js';
 import type { Lease } from './lease.js';
 import type { Settlement } from './settler.js';
 
@@ -62,8 +62,7 @@ export class Runner {
     try {
       outcome = { kind: 'completed', result: await attempt.context.runInAsyncScope(this.#start, this, attempt) };
     } catch (error) {
-      const delayMs = snoozeOf(error);
-      outcome = delayMs === undefined ? { kind: 'failed', error } : { kind: 'snoozed', delayMs };
+      outcome = outcomeOf(error);
     }
     const endedAt = performance.now();
     this.#enforce(attempt, endedAt); // no timer can run while a handler blocks the event loop
@@ -110,11 +109,17 @@ export class Runner {
     const outermost = lease.endpoint.instrumentation.attempt;
     const middleware = outermost ? [outermost, ...this.#hooks.middleware] : this.#hooks.middleware;
     if (middleware.length === 0) return this.#executor.run(attempt);
-    return wrap(middleware, job, async () => {
+    const handler = async () => {
       this.#throwIfEnded(attempt);
       const result = await this.#executor.run(attempt);
       this.#throwIfEnded(attempt); // middleware must not commit the work of an attempt that has failed
       return result;
+    };
+    return wrap(middleware, job, handler, (decided) => {
+      if (attempt.abortedAt !== undefined) return;
+      const outcome: Outcome =
+        decided.status === 'rejected' ? outcomeOf(decided.reason) : { kind: 'completed', result: decided.value };
+      this.#abort(attempt, overtakenError(), outcome);
     });
   }
 
@@ -218,4 +223,9 @@ export class Runner {
     this.#logger.warn(`Attempt ${lease.item.attempt} of job ${lease.jobId} failed: ${cause}`);
     return { fail: { cause, ...retryOf(error) } };
   }
+}
+
+function outcomeOf(error: unknown): Outcome {
+  const delayMs = snoozeOf(error);
+  return delayMs === undefined ? { kind: 'failed', error } : { kind: 'snoozed', delayMs };
 }
