@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { describe, test } from 'node:test';
 import { type JobHandle, PermanentError, ResultDroppedError } from 'gq-jobs';
 import { URL as BROKER, gate, newQueue, range, recordEvents, useBroker } from './support/broker.js';
+import { timing } from './support/marks.js';
 import { eventually, isAlive, spawnWorker } from './support/processes.js';
 
 const HANDLERS = new URL('./support/handlers.js', import.meta.url);
@@ -101,6 +102,13 @@ describe('handlers in a module', { concurrency: 4 }, () => {
     events.length = 0;
     await (await queue.enqueue('where', 1, { timeoutMs: 1_000 })).result();
     assert.deepEqual(events.slice(0, 3), ['started', 'released', 'started']);
+  });
+
+  timing('keep a short lease until they are killed', async (t) => {
+    const queue = await newQueue(t, { lease_ms: 1_000 });
+    queue.work(HANDLERS, { concurrency: 1 });
+    const job = await queue.enqueue('compute', queue.name, { timeoutMs: 900, maxAttempts: 1 });
+    await assert.rejects(job.result(), /TimeoutError/);
   });
 
   test('are killed if middleware gives up on them', async (t) => {

@@ -97,9 +97,10 @@ export class Dispatcher {
     this.#tickedAt = now;
     this.#sources.refreshKeepers();
     this.#runner.review(now);
-    for (const { lease, abortedAt } of this.#runner.running) {
+    for (const attempt of this.#runner.running) {
+      const { lease } = attempt;
       const reports = lease.progress !== lease.progressSent && now - lease.renewedAt >= PROGRESS_MS;
-      if (abortedAt === undefined && (reports || lease.used(now) >= 1 / 3)) this.#renew(lease);
+      if (this.#runner.unsettled(attempt) && (reports || lease.used(now) >= 1 / 3)) this.#renew(lease);
     }
     // A job that has a slot waits only for its confirmation, which takes long if handlers seldom yield.
     const confirming = late && this.#backlog.peek()?.renewing && this.#freeSlots() > 0;

@@ -78,6 +78,11 @@ export class Runner {
     return lease.item.isolation !== 'none' && [...this.running].some((each) => each.lease.identity === lease.identity);
   }
 
+  /** Whether a running attempt still needs its lease, as it does until its child is killed. */
+  unsettled(attempt: Attempt): boolean {
+    return attempt.abortedAt === undefined || this.#withheld.has(attempt);
+  }
+
   /** Ends the attempts that are overdue or lost, and takes the slots of handlers that ignore their signal. */
   review(now: number): void {
     for (const attempt of this.running) {
