@@ -111,6 +111,15 @@ describe('handlers in a module', { concurrency: 4 }, () => {
     await assert.rejects(job.result(), /TimeoutError/);
   });
 
+  test('get another thread while one is stuck in a native call', async (t) => {
+    const queue = await newQueue(t);
+    t.after(() => writeFileSync(`${queue.name}.end`, ''));
+    queue.work(HANDLERS, { isolation: 'thread', concurrency: 1 });
+    const job = await queue.enqueue('native', queue.name, { timeoutMs: 500, maxAttempts: 1 });
+    await assert.rejects(job.result(), /TimeoutError/);
+    await (await queue.enqueue('where')).result({ timeoutMs: 30_000 });
+  });
+
   test('are killed if middleware gives up on them', async (t) => {
     const queue = await newQueue(t, { max_attempts: 1 });
     const impatient = gate();

@@ -24,6 +24,8 @@ interface Call {
 export class Child {
   /** Resolves once it has ended, with the reason. */
   readonly ended: Promise<Error>;
+  /** Resolves if it outlives its kill, as a thread does until a native call such as `execSync` returns. */
+  readonly stuck: Promise<void>;
   /** Whether it has loaded its handlers, and has neither ended nor been told to. */
   usable = false;
   /** Whether it has started a job. */
@@ -34,6 +36,7 @@ export class Child {
   #call: Call | undefined;
   #crash: Error | undefined;
   #killer: NodeJS.Timeout | undefined;
+  #onStuck = () => {};
 
   constructor(settings: ChildSettings, onReady: (types: readonly string[]) => void) {
     this.#settings = settings;
@@ -41,6 +44,9 @@ export class Child {
     let resolve = (_: Error) => {};
     this.ended = new Promise((settle) => {
       resolve = settle;
+    });
+    this.stuck = new Promise((settle) => {
+      this.#onStuck = settle;
     });
     this.#spawned = (settings.isolation === 'thread' ? spawnThread : spawnProcess)(settings.module, {
       message: (message) => this.#receive(message),
@@ -85,7 +91,10 @@ export class Child {
 
   #dismiss(): void {
     this.usable = false;
-    this.#killer ??= setTimeout(() => this.#spawned.kill(), GRACE_MS);
+    this.#killer ??= setTimeout(() => {
+      this.#spawned.kill();
+      this.#killer = setTimeout(this.#onStuck, GRACE_MS / 2).unref();
+    }, GRACE_MS);
   }
 
   #receive(message: FromChild): void {

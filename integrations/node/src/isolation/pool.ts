@@ -13,6 +13,8 @@ type Listener = Parameters<Executor['open']>[0];
 
 /** The pause before replacing a child that has ended without running a job. */
 const RESTART_MS = 1_000;
+/** Bounds the memory of threads that cannot be killed. Beyond it, such a thread is replaced only once it has ended. */
+const STUCK_MAX = 16;
 
 /** Keeps a number of children that have loaded a module's handlers, and gives each attempt to an idle one. */
 export class Pool implements Executor {
@@ -96,8 +98,9 @@ export class Pool implements Executor {
       listener.changed();
     });
     this.#children.add(child);
-    const reason = await child.ended;
-    this.#children.delete(child);
+    const ended = child.ended.finally(() => this.#children.delete(child));
+    const replaceable = child.stuck.then(() => (this.#children.size < this.#size + STUCK_MAX ? undefined : ended));
+    const reason = await Promise.race([ended, replaceable]);
     return child.dismissed || (child.used && child.busy) ? undefined : reason;
   }
 }

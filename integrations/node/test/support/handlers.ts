@@ -1,6 +1,6 @@
 // Handlers for child processes and threads.
 
-import { spawn } from 'node:child_process';
+import { execSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { threadId } from 'node:worker_threads';
@@ -44,6 +44,7 @@ export default {
     progress([process.pid, spawn('sleep', ['120'], { stdio: 'ignore' }).pid]);
     block(120_000);
   },
+  native: ({ payload }) => void execSync(`for n in $(seq 1200); do [ -e ${payload}.end ] || sleep 0.1; done`),
   crash({ payload }) {
     if (payload === 'exit') process.exit(3);
     if (payload === 'kill') process.kill(process.pid, 'SIGKILL');
