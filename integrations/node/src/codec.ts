@@ -12,8 +12,8 @@ export const RESULT_BYTES_MAX = 65_536;
 const REASON_LENGTH_MAX = 500;
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** A result as the broker stores it, or the reason why it cannot. */
-export type Completion = { result?: string } | { result_dropped: string };
+/** A result as the broker stores it, which is JSON unless it has a format, or the reason why it cannot. */
+export type Completion = { result?: string; result_format?: 'text' } | { result_dropped: string };
 
 export function encodePayload(value: unknown, encoder?: Encoder): { payload?: string; payload_base64?: string } {
   const bytes = bytesOf(value);
@@ -27,7 +27,8 @@ export function completionOf(value: unknown, encoder?: Encoder): Completion {
     const result = bytes ? bytes.toString() : toJson('result', value, encoder);
     const size = result === undefined ? 0 : Buffer.byteLength(result);
     if (size > RESULT_BYTES_MAX) throw new RangeError(`result: ${size} bytes (expected: <= ${RESULT_BYTES_MAX})`);
-    return { result };
+    // Brokers store no binary results, and without the mark, the bytes of 42 would be read as a number.
+    return bytes ? { result, result_format: 'text' } : { result };
   } catch (error) {
     return { result_dropped: (messageOf(error) || 'the encoder failed').slice(0, REASON_LENGTH_MAX).toWellFormed() };
   }
@@ -43,6 +44,10 @@ export function decodeText(text: string | undefined, encoder?: Encoder): unknown
     return text;
   }
   return encoder ? encoder.parse(text) : value;
+}
+
+export function decodeResult(stored: Pick<wire.Job, 'result' | 'result_format'>, encoder?: Encoder): unknown {
+  return stored.result_format === 'text' ? stored.result : decodeText(stored.result, encoder);
 }
 
 /** @param format the job's mark, of which an unknown one counts as none */

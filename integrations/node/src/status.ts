@@ -1,4 +1,4 @@
-import { decode, decodeText, failWhenRead } from './codec.js';
+import { decode, decodeResult, decodeText, failWhenRead } from './codec.js';
 import type { Encoder } from './encoder.js';
 import type * as wire from './wire.js';
 
@@ -80,7 +80,7 @@ export function statusOf<Result>(job: wire.Job, encoder: Encoder | undefined): J
     failWhenRead(status, 'payload', error);
   }
   try {
-    status.result = (job.result_format === 'text' ? job.result : decodeText(job.result, encoder)) as Result | undefined;
+    status.result = decodeResult(job, encoder) as Result | undefined;
   } catch (error) {
     failWhenRead(status, 'result', error);
   }

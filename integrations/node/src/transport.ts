@@ -12,6 +12,8 @@ export interface Request {
   query?: Record<string, string | number | undefined>;
   /** JSON text, or a function that returns it for each attempt. */
   body?: string | (() => string);
+  /** By default, payloads and results are strings that hold JSON source, which brokers of every version store unchanged. */
+  format?: 'text';
   /** How long one broker may take before the next one is tried. */
   timeoutMs?: number;
   /** How long a long poll waits, which extends the timeout and the deadline. */
@@ -67,12 +69,7 @@ export function renewalTimeoutMs(leaseMs: number): number {
   return Math.min(RESPONSE_MS, Math.max(1_000, leaseMs / 4));
 }
 
-const HEADERS = {
-  'content-type': 'application/json',
-  'user-agent': `gq-node/${VERSION}`,
-  // Payloads and results are sent as strings that hold JSON source, which brokers of every version store unchanged.
-  'gq-job-format': 'json',
-};
+const HEADERS = { 'content-type': 'application/json', 'user-agent': `gq-node/${VERSION}` };
 
 const NOT_SENT = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT)$/;
 const TLS_FAILURE = /CERT|^ERR_SSL_|^ERR_OSSL_|^UNABLE_TO_/;
@@ -209,7 +206,7 @@ export class Transport implements Sender {
       origin: url.origin,
       path: `${url.pathname.replace(/\/$/, '')}/api/v1${request.path}${queryOf(request)}`,
       method: request.method,
-      headers: { ...HEADERS, ...(authorization && { authorization }) },
+      headers: { ...HEADERS, 'gq-job-format': request.format ?? 'json', ...(authorization && { authorization }) },
       body: typeof request.body === 'function' ? request.body() : request.body,
     };
     const relayed = request.relay && (await request.relay(sent, signal));

@@ -62,6 +62,18 @@ describe('payloads and results', { concurrency: 4 }, () => {
     assert.equal(await job.result(), '10115');
   });
 
+  test('that are bytes become a text result, whatever they contain', async (t) => {
+    const queue = await newQueue(t);
+    queue.work({ local: ({ payload }) => payload });
+    queue.work('support/handlers.js', { isolation: 'thread', concurrency: 1 }).use((_, next) => next());
+    for (const type of ['local', 'echoes']) {
+      for (const text of ['10115', '{"a":1}', 'null', 'é']) {
+        assert.equal(await (await queue.enqueue(type, Buffer.from(text))).result(), text);
+      }
+      await assert.rejects((await queue.enqueue(type, Buffer.of(255))).result(), /valid UTF-8/);
+    }
+  });
+
   test('fail a job whose JSON does not parse, without calling its handler', async (t) => {
     const queue = await newQueue(t);
     queue.work({ a: () => 'ran' });

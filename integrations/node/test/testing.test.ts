@@ -50,7 +50,7 @@ async function observe(queue: Queue): Promise<unknown[]> {
   ];
   queue.work({
     echo: ({ payload, key, headers, batch }) => ({ payload, key, headers, batch }),
-    hex: ({ payload }) => payload.toString('hex'),
+    hex: ({ payload }) => Buffer.from(payload.toString('hex')),
     flaky: ({ payload, attempt }) => (attempt < payload ? Promise.reject(new Error('busy')) : attempt),
     permanent: () => Promise.reject(new PermanentError('no')),
     huge: () => 'x'.repeat(70_000),

@@ -2,7 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { invalid } from '../checks.js';
-import { decodeText } from '../codec.js';
+import { decodeResult } from '../codec.js';
 import { type Attempt, GRACE_MS } from '../worker/attempt.js';
 import { causeOf } from '../worker/cause.js';
 import type { Executor } from '../worker/executor.js';
@@ -63,7 +63,7 @@ export class Pool implements Executor {
       const completion = await child.run(attempt).finally(() => this.#events.emit('idle'));
       if (!completion) continue;
       const value =
-        'result_dropped' in completion ? undefined : decodeText(completion.result, attempt.lease.endpoint.encoder);
+        'result_dropped' in completion ? undefined : decodeResult(completion, attempt.lease.endpoint.encoder);
       attempt.encoded = { value, completion };
       return value;
     }

@@ -68,7 +68,7 @@ export class MemoryBroker implements Sender {
     for (const wake of [...this.#waiters]) wake();
   }
 
-  #route({ method, path, query = {}, body = '{}' }: Request): unknown {
+  #route({ method, path, query = {}, body = '{}', format }: Request): unknown {
     const { store } = this;
     const [resource = '', name = '', action = ''] = path.split('/').slice(3).map(decodeURIComponent);
     const sent = JSON.parse(typeof body === 'function' ? body() : body);
@@ -82,7 +82,7 @@ export class MemoryBroker implements Sender {
       case 'enqueue':
         return { items: sent.items.map((job: EncodedJob) => store.enqueue(job)) };
       case 'settlements':
-        return { items: sent.items.map((item: SettlementRequest) => store.settle(item)) };
+        return { items: sent.items.map((item: SettlementRequest) => store.settle(item, format)) };
       case 'jobs':
         if (!name) return this.#list(query);
         return action ? this.#change(store.find(name, query.key), action) : this.#await(name, query);

@@ -95,14 +95,14 @@ export class Store {
     return this.jobs.some(({ state }) => state === 'in_flight');
   }
 
-  settle(request: SettlementRequest): wire.SettlementOutcome {
+  settle(request: SettlementRequest, format?: 'text'): wire.SettlementOutcome {
     const job = this.#leased.get(request.lease);
     if (job?.state !== 'in_flight') return { error: LEASE_LOST };
     if ('extend' in request) {
       job.progress = request.extend.progress;
     } else {
       this.#leased.delete(request.lease);
-      job.settle(request, this.settings, this.#now);
+      job.settle(request, format, this.settings, this.#now);
     }
     return {};
   }

@@ -34,7 +34,7 @@ export class StoredJob {
   #attempts = 0;
   #batchResult: wire.Lease['batch_result'];
   #worker: string | undefined;
-  #completion: Pick<wire.Job, 'result' | 'result_dropped' | 'result_dropped_reason'> = {};
+  #completion: Pick<wire.Job, 'result' | 'result_format' | 'result_dropped' | 'result_dropped_reason'> = {};
   readonly #times: Pick<wire.Job, 'enqueued_ms' | 'started_ms' | 'ended_ms'>;
   readonly #history: wire.Job['history'] = [];
 
@@ -61,7 +61,7 @@ export class StoredJob {
     return this.lease();
   }
 
-  settle(settlement: Settlement, settings: typeof DEFAULT_SETTINGS, now: number): void {
+  settle(settlement: Settlement, format: 'text' | undefined, settings: typeof DEFAULT_SETTINGS, now: number): void {
     if ('release' in settlement) {
       this.#attempts--;
       this.delay(settlement.release.delay_ms ?? 0, now);
@@ -70,7 +70,7 @@ export class StoredJob {
       this.#completion =
         'result_dropped' in complete
           ? { result_dropped: true, result_dropped_reason: complete.result_dropped }
-          : complete;
+          : { ...complete, result_format: format };
       this.#record(this.#completion.result ?? '', now);
       this.end('completed', now);
     } else {

@@ -27,6 +27,8 @@ const UNSETTLED_BYTES_MAX = 16 << 20;
 export class Settler {
   readonly #endpoint: Endpoint;
   readonly #outcomes: Batcher<wire.SettlementOutcome>;
+  /** The results that are text, because a request has one format. */
+  readonly #texts: Batcher<wire.SettlementOutcome>;
   readonly #renewals: Batcher<wire.SettlementOutcome>;
   readonly #abandoned: AbortSignal;
   #leaseMs = Infinity;
@@ -38,12 +40,13 @@ export class Settler {
     this.#abandoned = abandoned;
     this.#endpoint = endpoint;
     this.#outcomes = new Batcher((body) => this.#send(body, RESPONSE_MS), 2);
+    this.#texts = new Batcher((body) => this.#send(body, RESPONSE_MS, 'text'), 2);
     this.#renewals = new Batcher((body) => this.#send(body, renewalTimeoutMs(this.#leaseMs)), 2);
   }
 
   /** Whether so many outcomes are unconfirmed that no further job should start. */
   get congested(): boolean {
-    return this.unsettled >= UNSETTLED_MAX || this.#outcomes.bytes >= UNSETTLED_BYTES_MAX;
+    return this.unsettled >= UNSETTLED_MAX || this.#outcomes.bytes + this.#texts.bytes >= UNSETTLED_BYTES_MAX;
   }
 
   /** Never rejects: if the outcome cannot be stored, the lease expires and the job runs again. */
@@ -105,6 +108,9 @@ export class Settler {
   }
 
   #report(lease: string, settlement: Settlement): Promise<wire.SettlementOutcome> {
+    if ('complete' in settlement && 'result_format' in settlement.complete) {
+      return this.#texts.add({ lease, complete: { result: settlement.complete.result } });
+    }
     if (!('complete' in settlement && 'result_dropped' in settlement.complete)) {
       return this.#outcomes.add({ lease, ...settlement });
     }
@@ -117,9 +123,17 @@ export class Settler {
     });
   }
 
-  #send(body: () => string, timeoutMs: number): Promise<wire.Page<wire.SettlementOutcome>> {
+  #send(body: () => string, timeoutMs: number, format?: 'text'): Promise<wire.Page<wire.SettlementOutcome>> {
     const path = `${this.#endpoint.path}/settlements`;
-    return this.#endpoint.send({ method: 'POST', path, body, timeoutMs, deadline: Infinity, signal: this.#abandoned });
+    return this.#endpoint.send({
+      method: 'POST',
+      path,
+      body,
+      format,
+      timeoutMs,
+      deadline: Infinity,
+      signal: this.#abandoned,
+    });
   }
 }
 

@@ -20,6 +20,7 @@ export default {
   wrapped() {},
   fields: ({ id, key, queue, attempt, headers, payload }) => ({ id, key, queue, attempt, headers, payload }),
   double: ({ payload }) => new Set([...payload].map((each) => 2 * each)),
+  echoes: ({ payload }) => payload,
   map: () => new Map(),
   throws({ payload }) {
     if (payload === 'permanent') throw new PermanentError('no');
