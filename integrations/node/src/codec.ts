@@ -5,7 +5,7 @@ import { types } from 'node:util';
 import { invalid } from './checks.js';
 import type { Encoder } from './encoder.js';
 import { messageOf, PermanentError } from './errors.js';
-import { parse, stringify } from './json.js';
+import { isThenable, parse, stringify } from './json.js';
 import type * as wire from './wire.js';
 
 export const RESULT_BYTES_MAX = 65_536;
@@ -83,7 +83,7 @@ function toJson(name: string, value: unknown, encoder: Encoder | undefined): str
   if (value === undefined || value === null) return undefined;
   if (!encoder) return stringify(name, value);
   // An encoder need not know that JSON.stringify turns a forgotten await into an empty object.
-  if (types.isPromise(value)) throw invalid(name, value, 'a value that has been awaited');
+  if (isThenable(value)) throw invalid(name, value, 'a value that has been awaited');
   const text = encoder.stringify(value);
   try {
     JSON.parse(typeof text === 'string' ? text : '');

@@ -35,6 +35,11 @@ export function stringify(name: string, value: unknown): string {
   return text;
 }
 
+/** Also recognizes the promises of libraries and the lazy queries of ORMs, whose properties JSON would accept. */
+export function isThenable(value: unknown): boolean {
+  return typeof (value as PromiseLike<unknown>).then === 'function';
+}
+
 /** The exponent keeps a large number from being read as an exact integer. */
 function quoteLarge(_: string, value: unknown): unknown {
   if (typeof value === 'bigint') return DIGITS + value;
@@ -61,6 +66,7 @@ class Survey {
       this.large ||= isLarge(value);
       return Number.isFinite(value) ? undefined : { path: '', value };
     }
+    if (isThenable(value)) return { path: '', value };
     const { toJSON } = value as { toJSON?: unknown };
     if (converts && typeof toJSON === 'function' && !Buffer.isBuffer(value)) {
       if (types.isDate(value)) return Number.isNaN(value.getTime()) ? { path: '', value } : undefined;

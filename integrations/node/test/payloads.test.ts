@@ -74,6 +74,18 @@ describe('payloads and results', { concurrency: 4 }, () => {
     }
   });
 
+  test("are rejected if they are a library's promise or query that was not awaited", async (t) => {
+    class Query {
+      table = 'users';
+      // biome-ignore lint/suspicious/noThenProperty: it stands for the query of an ORM.
+      then() {}
+    }
+    const queue = await newQueue(t);
+    const promise = Object.assign(new Query(), { toJSON: () => ({ isFulfilled: false }) });
+    for (const user of [new Query(), promise]) await assert.rejects(queue.enqueue('a', { user }), /payload\.user: /);
+    await assert.rejects(connect(t, queue.name, { encoder }).enqueue('a', new Query()), /awaited/);
+  });
+
   test('fail a job whose JSON does not parse, without calling its handler', async (t) => {
     const queue = await newQueue(t);
     queue.work({ a: () => 'ran' });
