@@ -43,7 +43,7 @@ export function decodeText(text: string | undefined, encoder?: Encoder): unknown
   } catch {
     return text;
   }
-  return encoder ? encoder.parse(text) : value;
+  return encoder ? parseWith(encoder, text) : value;
 }
 
 export function decodeResult(stored: Pick<wire.Job, 'result' | 'result_format'>, encoder?: Encoder): unknown {
@@ -59,7 +59,8 @@ export function decode(bytes: wire.Bytes | undefined, format: string | undefined
   try {
     const text = bytes?.encoding === 'base64' ? UTF8.decode(rawBytes(bytes)) : (bytes?.data ?? '');
     if (format === 'text') return text;
-    return text ? (encoder ?? { parse }).parse(text) : undefined;
+    if (!text) return undefined;
+    return encoder ? parseWith(encoder, text) : parse(text);
   } catch (cause) {
     throw new PermanentError(`The payload is marked as ${format}, but cannot be decoded: ${messageOf(cause)}`);
   }
@@ -77,6 +78,12 @@ export function failWhenRead(target: object, name: string, error: unknown): void
 
 export function rawBytes(bytes: wire.Bytes | undefined): Buffer {
   return Buffer.from(bytes?.data ?? '', bytes?.encoding);
+}
+
+/** An encoder is never given undefined. superjson returns it for JSON that another client has written without it. */
+function parseWith(encoder: Encoder, text: string): unknown {
+  const value = encoder.parse(text);
+  return value === undefined ? parse(text) : value;
 }
 
 function toJson(name: string, value: unknown, encoder: Encoder | undefined): string | undefined {

@@ -107,6 +107,16 @@ describe('payloads and results', { concurrency: 4 }, () => {
     await assert.rejects(broken.enqueue('echo', {}), /'\[object Object\]' \(expected: JSON\)/);
   });
 
+  test("are read as plain JSON if the application's encoder finds nothing in them", async (t) => {
+    const envelope = {
+      stringify: (json: unknown) => JSON.stringify({ json }),
+      parse: (text: string) => JSON.parse(text).json,
+    };
+    const queue = await newQueue(t, {}, { encoder: envelope });
+    queue.work({ a: ({ payload }) => payload });
+    assert.deepEqual(await queue.job(await enqueueRaw(queue.name, '"payload":{"to":"ada"}')).result(), { to: 'ada' });
+  });
+
   test('name the true reason of a dropped result', async (t) => {
     const queue = await newQueue(t);
     queue.work({ a: () => ({ seen: new Set([1]) }) });
