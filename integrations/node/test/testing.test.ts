@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { describe, type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Job, JobCancelledError, PermanentError, type Queue, Snooze } from 'gq-jobs';
 import { buildJob, TestQueue } from 'gq-jobs/testing';
-import { collect, newQueue, recordEvents, useBroker } from './support/broker.js';
+import { collect, gate, newQueue, recordEvents, useBroker } from './support/broker.js';
 
 const HOUR_MS = 3_600_000;
 
@@ -32,6 +34,7 @@ async function observe(queue: Queue): Promise<unknown[]> {
   jobs.push(await batch.seal('summary'));
   await queue.enqueueMany([
     { id: 'unhandled', type: 'other' },
+    ...['ada', 'grace'].map((key) => ({ id: 'ambiguous', key, type: 'other' })),
     { id: 'tagged', type: 'echo', tags: ['gpu'] },
   ]);
   await queue.job('cancelled').cancel();
@@ -45,6 +48,7 @@ async function observe(queue: Queue): Promise<unknown[]> {
     (await queue.schedules.pause('yearly')).paused,
     await queue.schedules.get('missing'),
     await queue.job('missing').status(),
+    await outcome(queue.job('ambiguous').status()),
     await queue.batch('missing').status(),
     (await batch.status())?.open,
   ];
@@ -58,8 +62,8 @@ async function observe(queue: Queue): Promise<unknown[]> {
   });
   for (const job of jobs) {
     const result = await outcome(job.result());
-    const { id, state, attempts, payload } = (await job.status()) ?? {};
-    seen.push({ id, state, attempts: id === 'expired' || attempts, payload, result });
+    const { id, state, attempts, payload, progress } = (await job.status()) ?? {};
+    seen.push({ id, state, attempts: id === 'expired' || attempts, payload, progress, result });
   }
   seen.push(await outcome(queue.job('flaky').cancel()), await outcome(queue.job('flaky').retry()));
   seen.push((await collect(queue.list({ state: 'dead', order: 'oldest' }))).map(({ id }) => id).sort());
@@ -134,6 +138,26 @@ describe('the testing module', () => {
     await queue.drain({ forMs: 3 * HOUR_MS });
     assert.equal(events.filter((event) => event === 'started').length, 4);
     await assert.rejects(queue.drain(), /set forMs/);
+  });
+
+  test('aborts a cancelled job soon, and lets a handler await a delayed one', async (t) => {
+    const queue = testQueue(t);
+    const [started, aborted] = [gate(), gate()];
+    queue
+      .work(
+        {
+          wait: ({ signal }) => once(signal, 'abort').then(() => aborted.open()),
+          parent: async () => (await queue.enqueue('child', 1, { delayMs: HOUR_MS })).result({ timeoutMs: 30_000 }),
+          child: () => 'ran',
+        },
+        { concurrency: 2 },
+      )
+      .on('started', started.open);
+    const job = await queue.enqueue('wait');
+    await started;
+    await job.cancel();
+    assert.equal(await Promise.race([aborted, sleep(8_000, 'still running', { ref: false })]), undefined);
+    assert.equal(await (await queue.enqueue('parent', 1, { maxAttempts: 1 })).result(), 'ran');
   });
 
   test('behaves like a queue on a broker', async (t) => {

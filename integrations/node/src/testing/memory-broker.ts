@@ -10,6 +10,8 @@ type StoredSchedule = wire.Schedule & { job: EncodedJob };
 
 /** A long poll ends this early, because a stopping worker waits for it. */
 const WAIT_MS = 20;
+/** After this long without a new attempt, the running handlers may be the ones that wait for a delayed job. */
+const STALL_MS = 500;
 const NEVER_MS = Date.UTC(9999, 11);
 
 /** Answers the REST API's requests from a store, so that everything above the transport is the real code. */
@@ -22,6 +24,8 @@ export class MemoryBroker implements Sender {
   readonly #interests = new Map<string, LeaseRequest>();
   readonly #waiters = new Set<() => void>();
   #closed = false;
+  /** When a job last started or the clock last advanced, in real time. */
+  #movedAt = 0;
 
   async send<Response>(request: Request): Promise<Response> {
     request.signal?.throwIfAborted();
@@ -60,6 +64,7 @@ export class MemoryBroker implements Sender {
   }
 
   advanceTo(time: number): void {
+    this.#movedAt = performance.now();
     this.store.advanceTo(time);
     this.#notify();
   }
@@ -100,7 +105,9 @@ export class MemoryBroker implements Sender {
   async #lease(request: LeaseRequest): Promise<wire.Page<wire.Lease>> {
     this.#interests.set(request.worker, request);
     if (this.store.available(request).length === 0) await this.changed();
-    return { items: this.store.lease(request) };
+    const items = this.store.lease(request);
+    if (items.length > 0) this.#movedAt = performance.now();
+    return { items };
   }
 
   /** A caller that waits for a job skips the delays before it. */
@@ -108,7 +115,8 @@ export class MemoryBroker implements Sender {
     const job = this.store.find(id, key);
     if (wait_ms && job.open) {
       await nextTurn();
-      const dueAt = job.state === 'scheduled' && this.idle ? this.store.nextDueAt : Infinity;
+      const stalled = this.store.busy && performance.now() - this.#movedAt >= STALL_MS;
+      const dueAt = job.state === 'scheduled' && (stalled || this.idle) ? this.store.nextDueAt : Infinity;
       if (dueAt < Infinity) this.advanceTo(dueAt);
       else if (job.open) await this.changed();
     }

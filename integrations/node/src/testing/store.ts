@@ -59,7 +59,11 @@ export class Store {
   }
 
   find(id: string, key: unknown): StoredJob {
-    const job = this.#jobs.get(JSON.stringify([key ?? id, id])) ?? this.jobs.find((each) => !key && each.id === id);
+    const exact = this.#jobs.get(JSON.stringify([key ?? id, id]));
+    const [job, another] = exact ? [exact] : this.jobs.filter((each) => !key && each.id === id);
+    if (another) {
+      throw new GqError('INVALID_REQUEST', `Several jobs have the id '${id}'. Select one by its key.`, { status: 400 });
+    }
     if (!job) throw new GqError('UNKNOWN_RESOURCE', `The job ${id} does not exist.`, { status: 404 });
     return job;
   }

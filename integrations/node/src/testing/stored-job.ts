@@ -18,6 +18,9 @@ export const DEFAULT_SETTINGS: Required<wire.QueueSettings> = {
   paused: false,
 };
 
+/** No lease expires in memory. A worker notices a cancellation when it renews one, which a test must not wait for. */
+const LEASE_MS = 150;
+
 /** A job in memory. Its times are those of its store's clock. */
 export class StoredJob {
   readonly request: EncodedJob;
@@ -62,6 +65,7 @@ export class StoredJob {
   }
 
   settle(settlement: Settlement, format: 'text' | undefined, settings: typeof DEFAULT_SETTINGS, now: number): void {
+    this.progress = undefined;
     if ('release' in settlement) {
       this.#attempts--;
       this.delay(settlement.release.delay_ms ?? 0, now);
@@ -95,7 +99,7 @@ export class StoredJob {
   /** Ends the job if it waits although its time to live has passed. */
   expire(now: number): void {
     if (!this.open || this.state === 'in_flight' || this.afterBatch !== undefined || now <= this.#expiresAt) return;
-    this.#record('Its time to live has passed.', now);
+    this.#record('its time to live expired', now);
     this.end('dead', now);
   }
 
@@ -119,7 +123,7 @@ export class StoredJob {
     const text = (data: string) => ({ encoding: 'utf8', data }) as const;
     return {
       lease: this.token,
-      lease_ms: DEFAULT_SETTINGS.lease_ms, // no lease expires in memory
+      lease_ms: LEASE_MS,
       attempt: this.#attempts,
       isolation: 'none',
       job_id: this.id,

@@ -64,7 +64,10 @@ export class TestQueue<Jobs = AnyJobs> extends Queue<Jobs> {
       const dueAt = Math.min(endsAt, store.nextDueAt);
       if (dueAt === Infinity || store.now >= endsAt) return;
       if (skips === SKIPS_MAX && endsAt === Infinity) {
-        throw new Error(`Jobs are still scheduled after ${SKIPS_MAX} delays. If one repeats for ever, set forMs.`);
+        throw new Error(
+          `Jobs are still scheduled after ${SKIPS_MAX} delays. If one repeats for ever, set forMs. ` +
+            'A retry is also postponed while the handler of a timed-out attempt ignores its signal.',
+        );
       }
       this.#broker.advanceTo(dueAt);
     }
