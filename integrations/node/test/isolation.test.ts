@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
 import { describe, test } from 'node:test';
 import { type JobHandle, PermanentError, ResultDroppedError } from 'gq-jobs';
@@ -179,6 +180,19 @@ describe('handlers in a module', { concurrency: 4 }, () => {
     const pids = (await progressOf(await queue.enqueue('spawns'))) as number[];
     killed.child.kill('SIGKILL');
     await eventually(() => !pids.some(isAlive));
+  });
+
+  test("name the remedy if a bundle lacks the package's files, where other handlers still run", async (t) => {
+    cpSync('node_modules/gq-jobs', 'node_modules/bundled', {
+      recursive: true,
+      filter: (file) => !/-main\./.test(file),
+    });
+    const bundled: typeof import('gq-jobs') = createRequire(import.meta.url)('bundled');
+    const queue = new bundled.Queue((await newQueue(t)).name, { urls: BROKER, logger: { info() {}, warn() {} } });
+    t.after(() => queue.close());
+    await assert.rejects(queue.work(HANDLERS).done, /leave gq-jobs external/);
+    queue.work({ a: () => 'ran' });
+    assert.equal(await (await queue.enqueue('a')).result(), 'ran');
   });
 
   test('stop the worker with the reason if they cannot be loaded, and lease nothing', async (t) => {

@@ -1,4 +1,5 @@
 import { fork } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { FromChild, ToChild } from './protocol.js';
@@ -56,5 +57,8 @@ export function spawnThread(module: string, listener: SpawnListener): Spawned {
 }
 
 function mainFile(): string {
-  return join(__dirname, 'child-main.js');
+  // A bundle lacks the file, and as an ES module also __dirname.
+  const file = typeof __dirname === 'string' ? join(__dirname, 'child-main.js') : undefined;
+  if (file && existsSync(file)) return file;
+  throw new Error('The files of gq-jobs are missing. If the application is bundled, leave gq-jobs external.');
 }
