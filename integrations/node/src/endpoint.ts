@@ -6,7 +6,7 @@ import { Keeper } from './keeper/keeper.js';
 import { Limiter } from './limiter.js';
 import type { Logger } from './logger.js';
 import type { Settings } from './settings.js';
-import type { Request, Sender } from './transport.js';
+import { awaitUntil, type Request, type Sender } from './transport.js';
 import type * as wire from './wire.js';
 
 const PARTITIONS = 6;
@@ -60,7 +60,11 @@ export class Endpoint {
           throw error;
         }
       }
-      this.#creation ??= this.#create({ deadline, signal }, PARTITIONS).finally(() => {
+      if (this.#creation) {
+        await awaitUntil(this.#creation, deadline, signal); // it has the limits of another call
+        continue;
+      }
+      this.#creation = this.#create({ deadline, signal }, PARTITIONS).finally(() => {
         this.#creation = undefined;
       });
       await this.#creation;

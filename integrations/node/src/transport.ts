@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
+import { TIMER_MS_MAX } from './checks.js';
 import { GqError, hasCode, messageOf } from './errors.js';
 import type { Connection } from './settings.js';
 import { noToken } from './tokens/source.js';
@@ -257,6 +258,14 @@ async function within<Value>(limits: Limits, step: (signal: AbortSignal) => Prom
     clearTimeout(timer);
     limits.signal?.removeEventListener('abort', abort);
   }
+}
+
+/** Waits for another call's request, within the limits of this one. */
+export function awaitUntil(shared: Promise<void>, deadline: number, signal: AbortSignal | undefined): Promise<void> {
+  return within({ timeoutMs: TIMER_MS_MAX, endsAt: deadline, signal }, () => shared).catch((error) => {
+    signal?.throwIfAborted();
+    throw error instanceof GqError ? error : expired(false);
+  });
 }
 
 export function expired(outcomeUnknown: boolean): GqError {

@@ -25,6 +25,17 @@ describe('a client behind a silent broker or a proxy', { concurrency: 4 }, () =>
     assert.ok(requests < 500, `${requests} requests`);
   });
 
+  test("ends an enqueue at its deadline while a worker's request to create the queue hangs", async (t) => {
+    const creating = gate();
+    const urls = await startProxy(t, (exchange) =>
+      exchange.body.includes('"jobs":true') ? creating.open() : pass(exchange),
+    );
+    const queue = connect(t, 'missing', { urls, retryForMs: 1_000 });
+    queue.work({ a() {} }, { drainTimeoutMs: 0 });
+    await creating;
+    await assert.rejects(queue.enqueue('a'), ({ message }) => /within/.test(message) && !message.includes('20000'));
+  });
+
   test('divides a short deadline among the brokers', async (t) => {
     const queue = await newQueue(t, {}, { urls: [await startProxy(t, () => {}), URL], retryForMs: 6_000 });
     assert.equal((await queue.enqueue('a')).created, true);
