@@ -5,15 +5,15 @@ import { types } from 'node:util';
 import { invalid } from './checks.js';
 import type { Encoder } from './encoder.js';
 import { messageOf, PermanentError } from './errors.js';
-import { parse, stringify } from './json.js';
+import { isThenable, parse, stringify } from './json.js';
 import type * as wire from './wire.js';
 
 export const RESULT_BYTES_MAX = 65_536;
 const REASON_LENGTH_MAX = 500;
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** A result as the broker stores it, or the reason why it cannot. */
-export type Completion = { result?: string } | { result_dropped: string };
+/** A result as the broker stores it, which is JSON unless it has a format, or the reason why it cannot. */
+export type Completion = { result?: string; result_format?: 'text' } | { result_dropped: string };
 
 export function encodePayload(value: unknown, encoder?: Encoder): { payload?: string; payload_base64?: string } {
   const bytes = bytesOf(value);
@@ -27,7 +27,8 @@ export function completionOf(value: unknown, encoder?: Encoder): Completion {
     const result = bytes ? bytes.toString() : toJson('result', value, encoder);
     const size = result === undefined ? 0 : Buffer.byteLength(result);
     if (size > RESULT_BYTES_MAX) throw new RangeError(`result: ${size} bytes (expected: <= ${RESULT_BYTES_MAX})`);
-    return { result };
+    // Brokers store no binary results, and without the mark, the bytes of 42 would be read as a number.
+    return bytes ? { result, result_format: 'text' } : { result };
   } catch (error) {
     return { result_dropped: (messageOf(error) || 'the encoder failed').slice(0, REASON_LENGTH_MAX).toWellFormed() };
   }
@@ -42,7 +43,11 @@ export function decodeText(text: string | undefined, encoder?: Encoder): unknown
   } catch {
     return text;
   }
-  return encoder ? encoder.parse(text) : value;
+  return encoder ? parseWith(encoder, text) : value;
+}
+
+export function decodeResult(stored: Pick<wire.Job, 'result' | 'result_format'>, encoder?: Encoder): unknown {
+  return stored.result_format === 'text' ? stored.result : decodeText(stored.result, encoder);
 }
 
 /** @param format the job's mark, of which an unknown one counts as none */
@@ -54,7 +59,8 @@ export function decode(bytes: wire.Bytes | undefined, format: string | undefined
   try {
     const text = bytes?.encoding === 'base64' ? UTF8.decode(rawBytes(bytes)) : (bytes?.data ?? '');
     if (format === 'text') return text;
-    return text ? (encoder ?? { parse }).parse(text) : undefined;
+    if (!text) return undefined;
+    return encoder ? parseWith(encoder, text) : parse(text);
   } catch (cause) {
     throw new PermanentError(`The payload is marked as ${format}, but cannot be decoded: ${messageOf(cause)}`);
   }
@@ -74,11 +80,17 @@ export function rawBytes(bytes: wire.Bytes | undefined): Buffer {
   return Buffer.from(bytes?.data ?? '', bytes?.encoding);
 }
 
+/** An encoder is never given undefined. superjson returns it for JSON that another client has written without it. */
+function parseWith(encoder: Encoder, text: string): unknown {
+  const value = encoder.parse(text);
+  return value === undefined ? parse(text) : value;
+}
+
 function toJson(name: string, value: unknown, encoder: Encoder | undefined): string | undefined {
   if (value === undefined || value === null) return undefined;
   if (!encoder) return stringify(name, value);
   // An encoder need not know that JSON.stringify turns a forgotten await into an empty object.
-  if (types.isPromise(value)) throw invalid(name, value, 'a value that has been awaited');
+  if (isThenable(value)) throw invalid(name, value, 'a value that has been awaited');
   const text = encoder.stringify(value);
   try {
     JSON.parse(typeof text === 'string' ? text : '');

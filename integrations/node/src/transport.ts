@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
+import { TIMER_MS_MAX } from './checks.js';
 import { GqError, hasCode, messageOf } from './errors.js';
 import type { Connection } from './settings.js';
 import { noToken } from './tokens/source.js';
@@ -12,6 +13,8 @@ export interface Request {
   query?: Record<string, string | number | undefined>;
   /** JSON text, or a function that returns it for each attempt. */
   body?: string | (() => string);
+  /** By default, payloads and results are strings that hold JSON source, which brokers of every version store unchanged. */
+  format?: 'text';
   /** How long one broker may take before the next one is tried. */
   timeoutMs?: number;
   /** How long a long poll waits, which extends the timeout and the deadline. */
@@ -21,6 +24,22 @@ export interface Request {
   /** Set if a repetition is harmful after an attempt that may have taken effect. */
   atMostOnce?: boolean;
   signal?: AbortSignal;
+  /** Sends each attempt in place of the transport, which sends it too if this returns no response. */
+  relay?: (request: HttpRequest, signal: AbortSignal) => Promise<HttpResponse | undefined>;
+}
+
+export interface HttpRequest {
+  origin: string;
+  path: string;
+  method: Request['method'];
+  headers: Record<string, string>;
+  body: string | undefined;
+}
+
+export interface HttpResponse {
+  statusCode: number;
+  headers: Record<string, string | string[] | undefined>;
+  text: string;
 }
 
 /** Answers the requests of one queue. */
@@ -51,12 +70,7 @@ export function renewalTimeoutMs(leaseMs: number): number {
   return Math.min(RESPONSE_MS, Math.max(1_000, leaseMs / 4));
 }
 
-const HEADERS = {
-  'content-type': 'application/json',
-  'user-agent': `gq-node/${VERSION}`,
-  // Payloads and results are sent as strings that hold JSON source, which brokers of every version store unchanged.
-  'gq-job-format': 'json',
-};
+const HEADERS = { 'content-type': 'application/json', 'user-agent': `gq-node/${VERSION}` };
 
 const NOT_SENT = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT)$/;
 const TLS_FAILURE = /CERT|^ERR_SSL_|^ERR_OSSL_|^UNABLE_TO_/;
@@ -189,21 +203,26 @@ export class Transport implements Sender {
     authorization: string | undefined,
     signal: AbortSignal,
   ): Promise<unknown> {
-    const { statusCode, headers, body } = await this.#agent.request({
+    const sent: HttpRequest = {
       origin: url.origin,
       path: `${url.pathname.replace(/\/$/, '')}/api/v1${request.path}${queryOf(request)}`,
       method: request.method,
-      headers: { ...HEADERS, authorization },
+      headers: { ...HEADERS, 'gq-job-format': request.format ?? 'json', ...(authorization && { authorization }) },
       body: typeof request.body === 'function' ? request.body() : request.body,
-      signal,
-    });
-    const text = await body.text();
+    };
+    const relayed = request.relay && (await request.relay(sent, signal));
+    const { statusCode, headers, text } = relayed ?? (await this.#request(sent, signal));
     const type = String(headers['content-type']);
     if (statusCode === 204) return undefined;
     const json = /^application\/(problem\+)?json/.test(type) ? jsonOf(text) : undefined;
     if (statusCode < 300 && json) return json;
     const retryAfterMs = Number(headers['retry-after']) * 1_000 || 0;
     throw isProblem(json) ? errorOf(json, retryAfterMs) : foreignError(url, statusCode, retryAfterMs);
+  }
+
+  async #request(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
+    const { statusCode, headers, body } = await this.#agent.request({ ...request, signal });
+    return { statusCode, headers, text: await body.text() };
   }
 
   #connectionError(url: URL, cause: unknown): GqError {
@@ -239,6 +258,14 @@ async function within<Value>(limits: Limits, step: (signal: AbortSignal) => Prom
     clearTimeout(timer);
     limits.signal?.removeEventListener('abort', abort);
   }
+}
+
+/** Waits for another call's request, within the limits of this one. */
+export function awaitUntil(shared: Promise<void>, deadline: number, signal: AbortSignal | undefined): Promise<void> {
+  return within({ timeoutMs: TIMER_MS_MAX, endsAt: deadline, signal }, () => shared).catch((error) => {
+    signal?.throwIfAborted();
+    throw error instanceof GqError ? error : expired(false);
+  });
 }
 
 export function expired(outcomeUnknown: boolean): GqError {

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
 import { describe, test } from 'node:test';
 import { type JobHandle, PermanentError, ResultDroppedError } from 'gq-jobs';
-import { URL as BROKER, newQueue, range, recordEvents, useBroker } from './support/broker.js';
+import { URL as BROKER, gate, newQueue, range, recordEvents, useBroker } from './support/broker.js';
+import { timing } from './support/marks.js';
 import { eventually, isAlive, spawnWorker } from './support/processes.js';
 
 const HANDLERS = new URL('./support/handlers.js', import.meta.url);
@@ -103,6 +105,38 @@ describe('handlers in a module', { concurrency: 4 }, () => {
     assert.deepEqual(events.slice(0, 3), ['started', 'released', 'started']);
   });
 
+  timing('keep a short lease until they are killed', async (t) => {
+    const queue = await newQueue(t, { lease_ms: 1_000 });
+    queue.work(HANDLERS, { concurrency: 1 });
+    const job = await queue.enqueue('compute', queue.name, { timeoutMs: 900, maxAttempts: 1 });
+    await assert.rejects(job.result(), /TimeoutError/);
+  });
+
+  test('get another thread while one is stuck in a native call', async (t) => {
+    const queue = await newQueue(t);
+    t.after(() => writeFileSync(`${queue.name}.end`, ''));
+    queue.work(HANDLERS, { isolation: 'thread', concurrency: 1 });
+    const job = await queue.enqueue('native', queue.name, { timeoutMs: 500, maxAttempts: 1 });
+    await assert.rejects(job.result(), /TimeoutError/);
+    await (await queue.enqueue('where')).result({ timeoutMs: 30_000 });
+  });
+
+  test('are killed if middleware gives up on them', async (t) => {
+    const queue = await newQueue(t, { max_attempts: 1 });
+    const impatient = gate();
+    queue
+      .work(HANDLERS, { concurrency: 1 })
+      .use((job, next) =>
+        job.type === 'compute' ? Promise.race([next(), impatient.then(() => assert.fail('too slow'))]) : next(),
+      );
+    const job = await queue.enqueue('compute', queue.name);
+    const pid = Number.parseInt(String(await progressOf(job)), 10);
+    impatient.open();
+    await assert.rejects(job.result(), /too slow/);
+    assert.equal(isAlive(pid), false);
+    await (await queue.enqueue('where')).result();
+  });
+
   test('run on every processor by default', async (t) => {
     const queue = await newQueue(t);
     queue.work(HANDLERS);
@@ -146,6 +180,19 @@ describe('handlers in a module', { concurrency: 4 }, () => {
     const pids = (await progressOf(await queue.enqueue('spawns'))) as number[];
     killed.child.kill('SIGKILL');
     await eventually(() => !pids.some(isAlive));
+  });
+
+  test("name the remedy if a bundle lacks the package's files, where other handlers still run", async (t) => {
+    cpSync('node_modules/gq-jobs', 'node_modules/bundled', {
+      recursive: true,
+      filter: (file) => !/-main\./.test(file),
+    });
+    const bundled: typeof import('gq-jobs') = createRequire(import.meta.url)('bundled');
+    const queue = new bundled.Queue((await newQueue(t)).name, { urls: BROKER, logger: { info() {}, warn() {} } });
+    t.after(() => queue.close());
+    await assert.rejects(queue.work(HANDLERS).done, /leave gq-jobs external/);
+    queue.work({ a: () => 'ran' });
+    assert.equal(await (await queue.enqueue('a')).result(), 'ran');
   });
 
   test('stop the worker with the reason if they cannot be loaded, and lease nothing', async (t) => {

@@ -62,6 +62,30 @@ describe('payloads and results', { concurrency: 4 }, () => {
     assert.equal(await job.result(), '10115');
   });
 
+  test('that are bytes become a text result, whatever they contain', async (t) => {
+    const queue = await newQueue(t);
+    queue.work({ local: ({ payload }) => payload });
+    queue.work('support/handlers.js', { isolation: 'thread', concurrency: 1 }).use((_, next) => next());
+    for (const type of ['local', 'echoes']) {
+      for (const text of ['10115', '{"a":1}', 'null', 'é']) {
+        assert.equal(await (await queue.enqueue(type, Buffer.from(text))).result(), text);
+      }
+      await assert.rejects((await queue.enqueue(type, Buffer.of(255))).result(), /valid UTF-8/);
+    }
+  });
+
+  test("are rejected if they are a library's promise or query that was not awaited", async (t) => {
+    class Query {
+      table = 'users';
+      // biome-ignore lint/suspicious/noThenProperty: it stands for the query of an ORM.
+      then() {}
+    }
+    const queue = await newQueue(t);
+    const promise = Object.assign(new Query(), { toJSON: () => ({ isFulfilled: false }) });
+    for (const user of [new Query(), promise]) await assert.rejects(queue.enqueue('a', { user }), /payload\.user: /);
+    await assert.rejects(connect(t, queue.name, { encoder }).enqueue('a', new Query()), /awaited/);
+  });
+
   test('fail a job whose JSON does not parse, without calling its handler', async (t) => {
     const queue = await newQueue(t);
     queue.work({ a: () => 'ran' });
@@ -81,6 +105,16 @@ describe('payloads and results', { concurrency: 4 }, () => {
     await assert.rejects(queue.work('support/handlers-commonjs.cjs', { concurrency: 1 }).done, /must export it/);
     const broken = connect(t, queue.name, { encoder: { ...encoder, stringify: String } });
     await assert.rejects(broken.enqueue('echo', {}), /'\[object Object\]' \(expected: JSON\)/);
+  });
+
+  test("are read as plain JSON if the application's encoder finds nothing in them", async (t) => {
+    const envelope = {
+      stringify: (json: unknown) => JSON.stringify({ json }),
+      parse: (text: string) => JSON.parse(text).json,
+    };
+    const queue = await newQueue(t, {}, { encoder: envelope });
+    queue.work({ a: ({ payload }) => payload });
+    assert.deepEqual(await queue.job(await enqueueRaw(queue.name, '"payload":{"to":"ada"}')).result(), { to: 'ada' });
   });
 
   test('name the true reason of a dropped result', async (t) => {

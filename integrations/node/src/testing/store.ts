@@ -59,7 +59,11 @@ export class Store {
   }
 
   find(id: string, key: unknown): StoredJob {
-    const job = this.#jobs.get(JSON.stringify([key ?? id, id])) ?? this.jobs.find((each) => !key && each.id === id);
+    const exact = this.#jobs.get(JSON.stringify([key ?? id, id]));
+    const [job, another] = exact ? [exact] : this.jobs.filter((each) => !key && each.id === id);
+    if (another) {
+      throw new GqError('INVALID_REQUEST', `Several jobs have the id '${id}'. Select one by its key.`, { status: 400 });
+    }
     if (!job) throw new GqError('UNKNOWN_RESOURCE', `The job ${id} does not exist.`, { status: 404 });
     return job;
   }
@@ -95,14 +99,14 @@ export class Store {
     return this.jobs.some(({ state }) => state === 'in_flight');
   }
 
-  settle(request: SettlementRequest): wire.SettlementOutcome {
+  settle(request: SettlementRequest, format?: 'text'): wire.SettlementOutcome {
     const job = this.#leased.get(request.lease);
     if (job?.state !== 'in_flight') return { error: LEASE_LOST };
     if ('extend' in request) {
       job.progress = request.extend.progress;
     } else {
       this.#leased.delete(request.lease);
-      job.settle(request, this.settings, this.#now);
+      job.settle(request, format, this.settings, this.#now);
     }
     return {};
   }

@@ -18,6 +18,9 @@ export const DEFAULT_SETTINGS: Required<wire.QueueSettings> = {
   paused: false,
 };
 
+/** No lease expires in memory. A worker notices a cancellation when it renews one, which a test must not wait for. */
+const LEASE_MS = 150;
+
 /** A job in memory. Its times are those of its store's clock. */
 export class StoredJob {
   readonly request: EncodedJob;
@@ -34,7 +37,7 @@ export class StoredJob {
   #attempts = 0;
   #batchResult: wire.Lease['batch_result'];
   #worker: string | undefined;
-  #completion: Pick<wire.Job, 'result' | 'result_dropped' | 'result_dropped_reason'> = {};
+  #completion: Pick<wire.Job, 'result' | 'result_format' | 'result_dropped' | 'result_dropped_reason'> = {};
   readonly #times: Pick<wire.Job, 'enqueued_ms' | 'started_ms' | 'ended_ms'>;
   readonly #history: wire.Job['history'] = [];
 
@@ -61,7 +64,8 @@ export class StoredJob {
     return this.lease();
   }
 
-  settle(settlement: Settlement, settings: typeof DEFAULT_SETTINGS, now: number): void {
+  settle(settlement: Settlement, format: 'text' | undefined, settings: typeof DEFAULT_SETTINGS, now: number): void {
+    this.progress = undefined;
     if ('release' in settlement) {
       this.#attempts--;
       this.delay(settlement.release.delay_ms ?? 0, now);
@@ -70,7 +74,7 @@ export class StoredJob {
       this.#completion =
         'result_dropped' in complete
           ? { result_dropped: true, result_dropped_reason: complete.result_dropped }
-          : complete;
+          : { ...complete, result_format: format };
       this.#record(this.#completion.result ?? '', now);
       this.end('completed', now);
     } else {
@@ -95,7 +99,7 @@ export class StoredJob {
   /** Ends the job if it waits although its time to live has passed. */
   expire(now: number): void {
     if (!this.open || this.state === 'in_flight' || this.afterBatch !== undefined || now <= this.#expiresAt) return;
-    this.#record('Its time to live has passed.', now);
+    this.#record('its time to live expired', now);
     this.end('dead', now);
   }
 
@@ -119,7 +123,7 @@ export class StoredJob {
     const text = (data: string) => ({ encoding: 'utf8', data }) as const;
     return {
       lease: this.token,
-      lease_ms: DEFAULT_SETTINGS.lease_ms, // no lease expires in memory
+      lease_ms: LEASE_MS,
       attempt: this.#attempts,
       isolation: 'none',
       job_id: this.id,
