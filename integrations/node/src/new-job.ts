@@ -73,7 +73,8 @@ export function encodeJob(
   checkInteger('delayMs', options.delayMs, 0, YEAR_MS);
   checkInteger('maxAttempts', options.maxAttempts, 1, 2 ** 31 - 1);
   checkInteger('ttlMs', options.ttlMs, 1, YEAR_MS);
-  const { runAt } = options;
+  const { runAt, headers } = options;
+  if (headers && Symbol.iterator in Object(headers)) throw invalid('headers', headers, 'a plain object');
   if (runAt !== undefined && !(runAt instanceof Date && runAt.getTime() >= 0)) throw invalid('runAt', runAt, 'a Date');
   return {
     id: options.id,
@@ -87,7 +88,7 @@ export function encodeJob(
     backoff_ms: delaysOf(options.backoffMs),
     ttl_ms: options.ttlMs,
     tags: options.tags,
-    headers: options.headers,
+    headers,
     batch: options.batch,
     replace: options.replace,
     ...encodePayload(payload, encoder),

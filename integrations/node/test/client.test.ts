@@ -129,6 +129,7 @@ describe('a client', { concurrency: 4 }, () => {
       queue.enqueue('b'),
       assert.rejects(queue.enqueue('b', 'x'.repeat(1_500_000)), { code: 'MESSAGE_TOO_LARGE' }),
       assert.rejects(queue.enqueue('b', 1, { headers: { 'gq-id': 'x' } }), { code: 'INVALID_REQUEST' }),
+      assert.rejects(queue.enqueue('b', 1, { headers: new Map([['a', 'b']]) as never }), /^TypeError: headers: /),
       assert.rejects(queue.enqueue('b', circular), TypeError),
       assert.rejects(
         queue.enqueue('b', () => 1),

@@ -19,6 +19,7 @@ import io.gq.client.queue.QueueDescription;
 import io.gq.client.queue.Queues;
 import io.gq.core.Feature;
 import io.gq.core.TopicName;
+import io.gq.core.queue.JobFormat;
 import io.gq.core.queue.Settlement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -113,6 +114,14 @@ final class RunJobsCommand extends ClientCommand {
     List<Integer> noRetryCodes = List.of();
 
     @Option(
+            names = "--result-format",
+            paramLabel = "FORMAT",
+            description =
+                    "What the output of --exec is to the libraries: text or json. Default: text, unless it starts with { or [.")
+    @Nullable
+    ResultFormat resultFormat;
+
+    @Option(
             names = "--name",
             paramLabel = "NAME",
             description = "Unique name of this worker. Default: gq-cli with a random suffix.")
@@ -170,7 +179,7 @@ final class RunJobsCommand extends ClientCommand {
             for (String queue : queues) {
                 JobHandler work = exec == null
                         ? RunJobsCommand::sleep
-                        : new ProgramJobs(supervisor, exec, queue, noRetryCodes, resultBytesMax);
+                        : formatted(new ProgramJobs(supervisor, exec, queue, noRetryCodes, resultBytesMax));
                 waiting.put(
                         queue,
                         worker(client.jobs(queue).within(limit), settings, job -> attempt(queue, job, work, group)));
@@ -314,5 +323,20 @@ final class RunJobsCommand extends ClientCommand {
         Thread.sleep(
                 Math.max(0, JSON.readTree(job.payloadText()).path("sleep_ms").asLong()));
         return "";
+    }
+
+    private JobHandler formatted(JobHandler program) {
+        ResultFormat chosen = resultFormat;
+        return job -> {
+            if (chosen != null) {
+                job.resultFormat(chosen == ResultFormat.TEXT ? JobFormat.TEXT : JobFormat.JSON);
+            }
+            return program.handle(job);
+        };
+    }
+
+    enum ResultFormat {
+        TEXT,
+        JSON
     }
 }

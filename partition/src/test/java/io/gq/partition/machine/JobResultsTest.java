@@ -45,8 +45,9 @@ class JobResultsTest {
         DirectJobs jobs = new DirectJobs(5);
         List<JobResult> results = List.of(
                 new JobResult(Kind.TEXT, "10115"),
-                new JobResult(Kind.UNMARKED, "10115"),
+                new JobResult(Kind.TEXT, ""),
                 new JobResult(Kind.DROPPED, "it contains a Decimal"),
+                new JobResult(Kind.UNMARKED, "10115"),
                 new JobResult(Kind.TEXT, LARGEST),
                 new JobResult(Kind.TEXT, Settlement.RESULT_DROPPED),
                 new JobResult(Kind.UNMARKED, "\uFFFFt1"),

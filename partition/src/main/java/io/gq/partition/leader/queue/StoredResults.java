@@ -17,12 +17,12 @@ final class StoredResults {
 
     private StoredResults() {}
 
-    /** An empty result stays empty, because a job without a result needs no row. */
+    /** An empty unmarked result stays empty, because a job without a result needs no row. */
     static String encode(JobResult result) {
         String text = result.text();
         return switch (result.kind()) {
             case UNMARKED -> text.startsWith(PREFIX) ? UNMARKED + text : text;
-            case TEXT -> text.isEmpty() ? "" : TEXT + text;
+            case TEXT -> TEXT + text;
             case DROPPED -> DROPPED + text;
         };
     }

@@ -99,6 +99,22 @@ class RestJobValuesTest {
     }
 
     @Test
+    void shouldMarkTheOutputOfACommandAsRequested(ClusterFixture cluster) {
+        Api api = queue(cluster, "output");
+        List<String> formats = new ArrayList<>();
+        for (String run : List.of("42", "[]", "42 --result-format json", "[] --result-format text")) {
+            String[] words = run.split(" ", 2);
+            String id = "j" + formats.size();
+            api.post(201, "/queues/output/jobs", "{'id':'" + id + "','payload':" + words[0] + "}");
+            String command = "jobs run --queue output --max 1 --exec cat " + (words.length > 1 ? words[1] : "");
+            assertThat(new AdminTool(cluster).gq(command.strip().split(" ")).exit()).isZero();
+            formats.add(api.get("/queues/output/jobs/" + id).path("result_format").asText());
+        }
+
+        assertThat(formats).containsExactly("text", "", "", "text");
+    }
+
+    @Test
     void shouldShowWhyAResultWasDropped(ClusterFixture cluster) {
         queue(cluster, "dropped");
         for (int node = 1; node <= 3; node++) {
