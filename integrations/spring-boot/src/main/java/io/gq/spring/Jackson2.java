@@ -5,17 +5,23 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.ContainerSerializer;
+import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.databind.type.TypeBindings;
 import com.fasterxml.jackson.databind.type.TypeFactory;
@@ -67,7 +73,9 @@ final class Jackson2 implements JsonLibrary {
                 .disable(DeserializationFeature.UNWRAP_ROOT_VALUE)
                 .setDefaultPropertyInclusion(
                         JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS))
-                .registerModule(new SimpleModule("gq").addSerializer(new NoFutures()));
+                .registerModule(new SimpleModule("gq")
+                        .addSerializer(new Rejecting(Future.class, FUTURE))
+                        .setSerializerModifier(new NoHiddenData()));
     }
 
     private List<ObjectMapper> fallbackCopies() {
@@ -161,16 +169,40 @@ final class Jackson2 implements JsonLibrary {
         }
     }
 
-    private static final class NoFutures extends StdSerializer<Object> {
+    private static final class Rejecting extends StdSerializer<Object> {
         private static final long serialVersionUID = 1L;
 
-        NoFutures() {
-            super(Future.class, false);
+        private final String problem;
+
+        Rejecting(Class<?> type, String problem) {
+            super(type, false);
+            this.problem = problem;
         }
 
         @Override
-        public void serialize(Object future, JsonGenerator generator, SerializerProvider provider) throws IOException {
-            provider.reportMappingProblem(FUTURE);
+        public void serialize(Object value, JsonGenerator generator, SerializerProvider provider) throws IOException {
+            provider.reportMappingProblem(problem);
+        }
+
+        @Override
+        public void serializeWithType(
+                Object value, JsonGenerator generator, SerializerProvider provider, TypeSerializer unused)
+                throws IOException {
+            serialize(value, generator, provider);
+        }
+    }
+
+    private static final class NoHiddenData extends BeanSerializerModifier {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public JsonSerializer<?> modifySerializer(
+                SerializationConfig config, BeanDescription bean, JsonSerializer<?> serializer) {
+            boolean empty = (serializer instanceof UnknownSerializer || serializer instanceof BeanSerializerBase)
+                    && !serializer.properties().hasNext()
+                    && bean.findAnyGetter() == null;
+            Class<?> type = bean.getBeanClass();
+            return empty && HiddenData.isIn(type) ? new Rejecting(type, HiddenData.problem(type)) : serializer;
         }
     }
 

@@ -17,16 +17,22 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JacksonSerializable;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.StringNode;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.bean.BeanSerializerBase;
+import tools.jackson.databind.ser.impl.UnknownSerializer;
 import tools.jackson.databind.ser.std.StdContainerSerializer;
 import tools.jackson.databind.ser.std.StdSerializer;
 import tools.jackson.databind.type.TypeBindings;
@@ -61,14 +67,15 @@ final class Jackson3 implements JsonLibrary {
                         SerializationFeature.INDENT_OUTPUT,
                         SerializationFeature.WRAP_ROOT_VALUE,
                         SerializationFeature.WRITE_SINGLE_ELEM_ARRAYS_UNWRAPPED)
-                // By default, Jackson 3 writes an object without visible properties as {}.
-                .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS, SerializationFeature.WRITE_EMPTY_JSON_ARRAYS)
+                .enable(SerializationFeature.WRITE_EMPTY_JSON_ARRAYS)
                 .enable(JsonWriteFeature.QUOTE_PROPERTY_NAMES, JsonWriteFeature.WRITE_NAN_AS_STRINGS)
                 .disable(JsonWriteFeature.WRITE_NUMBERS_AS_STRINGS)
                 .disable(DeserializationFeature.UNWRAP_ROOT_VALUE)
                 .changeDefaultPropertyInclusion(
                         own -> JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS))
-                .addModule(new SimpleModule("gq").addSerializer(new NoFutures()))
+                .addModule(new SimpleModule("gq")
+                        .addSerializer(new Rejecting(Future.class, FUTURE))
+                        .setSerializerModifier(new NoHiddenData()))
                 .build();
     }
 
@@ -153,14 +160,36 @@ final class Jackson3 implements JsonLibrary {
         return mapper.constructType(type).toCanonical();
     }
 
-    private static final class NoFutures extends StdSerializer<Object> {
-        NoFutures() {
-            super(Future.class);
+    private static final class Rejecting extends StdSerializer<Object> {
+        private final String problem;
+
+        Rejecting(Class<?> type, String problem) {
+            super(type);
+            this.problem = problem;
         }
 
         @Override
-        public void serialize(Object future, JsonGenerator generator, SerializationContext context) {
-            context.reportMappingProblem(FUTURE);
+        public void serialize(Object value, JsonGenerator generator, SerializationContext context) {
+            context.reportMappingProblem(problem);
+        }
+
+        @Override
+        public void serializeWithType(
+                Object value, JsonGenerator generator, SerializationContext context, TypeSerializer unused) {
+            serialize(value, generator, context);
+        }
+    }
+
+    private static final class NoHiddenData extends ValueSerializerModifier {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public ValueSerializer<?> modifySerializer(
+                SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> serializer) {
+            boolean empty = (serializer instanceof UnknownSerializer || serializer instanceof BeanSerializerBase)
+                    && !serializer.properties().hasNext();
+            Class<?> type = bean.getBeanClass();
+            return empty && HiddenData.isIn(type) ? new Rejecting(type, HiddenData.problem(type)) : serializer;
         }
     }
 

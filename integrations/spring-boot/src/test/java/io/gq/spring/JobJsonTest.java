@@ -11,6 +11,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
@@ -90,10 +93,50 @@ class JobJsonTest {
         record Ping() {}
 
         assertThat(written(json, new Ping())).isEqualTo("{}");
-        assertThatIllegalArgumentException().isThrownBy(() -> json.newJob("id", new Object()));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> json.newJob("id", Map.of("user", CompletableFuture.completedFuture("ada"))))
                 .withMessageContaining("A future has no JSON form");
+    }
+
+    static class Account {
+        final String iban = "DE02";
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    static final class Annotated extends Account {}
+
+    static final class Marker {
+        transient int cached;
+    }
+
+    static final class Ignoring {
+        @JsonIgnore
+        final String secret = "hidden";
+    }
+
+    static final class Open extends Account {
+        @JsonAnyGetter
+        Map<String, String> all() {
+            return Map.of("iban", iban);
+        }
+    }
+
+    @Test
+    void shouldRejectAnObjectWithOnlyHiddenDataEvenIfTheMapperAcceptsEmptyBeans() {
+        JobJson lenient =
+                json(new ObjectMapper().disable(SerializationFeature.FAIL_ON_EMPTY_BEANS), JsonMapper.builder());
+
+        for (Object payload : List.of(new Account(), new Annotated(), Map.of("to", List.of(new Account())))) {
+            for (JobJson mapper : List.of(json, lenient)) {
+                assertThatIllegalArgumentException()
+                        .isThrownBy(() -> mapper.newJob("id", payload))
+                        .withMessageContaining("has data but no visible properties");
+                assertThatIOException().isThrownBy(() -> mapper.writeResult(payload));
+            }
+        }
+        assertThat(written(lenient, List.of(new Marker(), new Ignoring(), new Open())))
+                .isEqualTo("[{},{},{\"iban\":\"DE02\"}]");
     }
 
     @ParameterizedTest
