@@ -807,7 +807,7 @@ paths:
       summary: List pending jobs that match no worker
       description: >-
         Grouped by type and tags, the largest group first. The list is empty while it is unknown what one of the workers accepts, as
-        after a change of leader.
+        after a change of leader, and while a partition's leader does not respond.
       responses:
         "200":
           description: OK

@@ -37,6 +37,8 @@ import picocli.CommandLine.Parameters;
 @CommandHelp(examples = {"gq jobs status", "gq jobs status invoice-7 --key customer-42"})
 final class JobStatusCommand extends ClientCommand {
 
+    private static final int UNMATCHED_SHOWN_MAX = 10;
+
     /** Bounds the payloads that are in memory together. */
     private static final int BATCH = 100;
 
@@ -109,7 +111,12 @@ final class JobStatusCommand extends ClientCommand {
                 delayed,
                 depth.cancelled());
         reply(json, table.text());
-        unmatched.forEach(group -> common.remark(terminal, JobText.oneLine(group.describe() + ".")));
+        unmatched.stream()
+                .limit(UNMATCHED_SHOWN_MAX)
+                .forEach(group -> common.remark(terminal, JobText.oneLine(group.describe() + ".")));
+        if (unmatched.size() > UNMATCHED_SHOWN_MAX) {
+            common.remark(terminal, "Further jobs match no worker. To list more of them, add -o json.");
+        }
         if (queue.paused()) {
             common.remark(terminal, "The queue is paused. Resume it with: gq-admin resume-queue " + queue.name());
         }

@@ -75,13 +75,20 @@ final class WorkersResource {
                                 .toList())));
     }
 
-    /** Reports nothing while it is unknown what one of the workers accepts, as after a change of leader. */
+    /**
+     * Reports nothing while it is unknown what one of the workers accepts, as after a change of leader, or while a leader does not respond,
+     * because it may be the only one that knows a busy worker.
+     */
     CompletableFuture<List<UnmatchedJobs>> unmatched(Principal principal, QueueService.Queue queue) {
         return cluster.gather(principal, workers, new Query(queue.name(), "", QueueService.PAGE_MAX))
                 .thenApply(gathered -> {
                     Collection<Found> parts = gathered.results().values();
                     Collection<Worker> all = merged(parts).values();
-                    return all.stream().anyMatch(worker -> worker.idleMs() == null)
+                    long led = parts.stream()
+                            .flatMap(part -> part.partitions().stream())
+                            .distinct()
+                            .count();
+                    return led < queue.partitions() || all.stream().anyMatch(worker -> worker.idleMs() == null)
                             ? List.of()
                             : UnmatchedJobs.merge(
                                     parts.stream()

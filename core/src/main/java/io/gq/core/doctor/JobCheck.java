@@ -16,9 +16,11 @@ final class JobCheck {
     static List<Finding> jobs(Survey survey) {
         return survey.unmatchedJobs()
                 .map(JobCheck::findings)
-                .orElseGet(() -> List.of(Finding.skipped(
-                        "Not checked: whether pending jobs have a worker.",
-                        "Run doctor again when the controller and all partitions have a leader.")));
+                .orElseGet(
+                        () -> List.of(
+                                Finding.skipped(
+                                        "Not checked: whether pending jobs have a worker.",
+                                        "Run doctor again when the controller and all partitions have a leader, as a user who may describe the job queues and their topics.")));
     }
 
     private static List<Finding> findings(Map<String, List<UnmatchedJobs>> byQueue) {

@@ -46,6 +46,16 @@ class JobWaitsTest {
     }
 
     @Test
+    void shouldFindALargeGroupBehindManySmallOnes() {
+        jobs.enqueue(200, i -> job("small" + i, "k", BrokerHeaders.JOB_TYPE, "a" + i));
+        enqueue(30, "reminder");
+
+        assertThat(jobs.direct.queue.unmatched(List.of(), 20_000))
+                .hasSize(201)
+                .contains(new UnmatchedJobs("reminder", List.of(), 30, false));
+    }
+
+    @Test
     void shouldSumTheWaitBeforeTheFirstAttemptAndTheDurationOfTheLast() {
         enqueue(1, "mail");
         jobs.pass(Duration.ofSeconds(2));

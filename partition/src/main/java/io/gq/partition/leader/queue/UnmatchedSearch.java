@@ -12,7 +12,6 @@ import java.util.List;
 final class UnmatchedSearch {
 
     private static final int CATEGORIES_MAX = 1_000;
-    private static final int GROUPS_MAX = 20;
 
     /** Each count holds the table's lock. */
     private static final int ROWS_MAX = 1_000;
@@ -30,7 +29,7 @@ final class UnmatchedSearch {
         int rowsLeft = rowsMax;
         for (Category category : categories) {
             List<String> tags = Tags.in(category.tags());
-            if (found.size() < GROUPS_MAX && workers.stream().noneMatch(one -> one.accepts(category.type(), tags))) {
+            if (workers.stream().noneMatch(one -> one.accepts(category.type(), tags))) {
                 int max = Math.max(1, Math.min(ROWS_MAX, rowsLeft));
                 int jobs =
                         queue.read(view -> view.countReady(category, max + 1)).orElse(0);

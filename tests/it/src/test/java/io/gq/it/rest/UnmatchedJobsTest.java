@@ -1,10 +1,13 @@
 package io.gq.it.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gq.cli.Tool;
+import io.gq.client.GqClient;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Profile;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -64,6 +67,51 @@ class UnmatchedJobsTest {
             api.post(200, "/queues/jobs/leases", "{'worker':'any','tags':['gpu'],'wait_ms':30000}");
             awaitUnmatched(api);
             assertThat(tool.gq("jobs", "status").err()).doesNotContain("no worker");
+
+            for (int i = 0; i < 12; i++) {
+                enqueue(api, 1, "'type':'a" + i + "','tags':['large']");
+            }
+            Api.eventually(() -> assertThat(tool.gq("jobs", "status").err().lines())
+                    .hasSize(11)
+                    .last()
+                    .asString()
+                    .startsWith("Further jobs match no worker."));
+        }
+    }
+
+    @Test
+    void shouldNameNoJobsWhileTheOnlyBrokerThatKnowsABusyWorkerIsDown() throws Exception {
+        try (ClusterFixture cluster = ClusterFixture.named("unmatched-outage")
+                .profile(Profile.PROCESSES)
+                .start()) {
+            Api api = new Api(cluster.node(1));
+            api.send(201, "PUT", "/queues/jobs", "{'jobs':true,'partitions':6,'settings':{'lease_ms':3600000}}");
+            enqueue(api, 60, "'type':'mail'");
+            awaitUnmatched(api, "60 jobs of type 'mail' match no worker");
+            int partition = api.post(200, "/queues/jobs/leases", "{'worker':'busy','wait_ms':30000}")
+                    .at("/items/0/record/partition")
+                    .asInt();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> api.get("/queues/jobs/workers")
+                                    .at("/items/0/idle_ms")
+                                    .asLong()
+                            > 11_000);
+            int leader;
+            try (GqClient client = cluster.connect()) {
+                leader = client.admin()
+                        .describeTopic("jobs")
+                        .topic()
+                        .partitions()
+                        .get(partition)
+                        .leader();
+            }
+
+            cluster.node(leader).kill();
+
+            assertThat(new Api(cluster.node(leader % 3 + 1))
+                            .get("/queues/jobs/unmatched")
+                            .get("items"))
+                    .isEmpty();
         }
     }
 }
