@@ -239,6 +239,7 @@ final class LeaderQueueService implements QueueService {
     @Override
     public CompletableFuture<List<@Nullable String>> otherTypes(
             Principal principal, String queue, int partition, List<KnownJob> jobs) {
+        QueueChecks.knownJobs(jobs);
         LedQueue led = serving(queue, partition);
         return NotLocalException.retrying(
                 () -> {

@@ -12,6 +12,7 @@ import io.gq.core.queue.Settlement;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.service.QueueService;
 import java.time.Duration;
+import java.util.List;
 
 /** Validates queue requests; each check throws a {@link BrokerException}. */
 final class QueueChecks {
@@ -90,6 +91,10 @@ final class QueueChecks {
         if (query.ids().isEmpty()) {
             pageSize(query.max());
         }
+    }
+
+    static void knownJobs(List<QueueService.KnownJob> jobs) {
+        range("number of jobs", jobs.size(), 0, QueueService.PAGE_MAX);
     }
 
     static void batch(String name) {

@@ -16,6 +16,7 @@ import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.CreateQueueRequest;
 import io.gq.proto.v1.DeadLetterScan;
 import io.gq.proto.v1.JobsRequest;
+import io.gq.proto.v1.OtherTypesRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -157,6 +158,12 @@ final class QueueRequests {
                 request.getFromOffsetsMap(),
                 request.getNewestFirst(),
                 request.getUnconfirmed());
+    }
+
+    static List<QueueService.KnownJob> knownJobs(OtherTypesRequest request) {
+        return request.getJobsList().stream()
+                .map(job -> new QueueService.KnownJob(job.getId(), job.getKey(), job.getType()))
+                .toList();
     }
 
     private static Job.@Nullable State state(JobsRequest request) {

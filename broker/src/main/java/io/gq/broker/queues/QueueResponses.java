@@ -34,6 +34,7 @@ import io.gq.proto.v1.ListDeadLettersResponse;
 import io.gq.proto.v1.ListQueuesRequest;
 import io.gq.proto.v1.ListQueuesResponse;
 import io.gq.proto.v1.LostRecords;
+import io.gq.proto.v1.OtherTypesResponse;
 import io.gq.proto.v1.QueueDepthResponse;
 import io.gq.proto.v1.QueueInfo;
 import io.gq.proto.v1.QueuePartitionDepth;
@@ -204,6 +205,17 @@ final class QueueResponses {
         }
         bytes(job.payload()).ifPresent(info::setPayload);
         return info.build();
+    }
+
+    static OtherTypesResponse otherTypes(List<@Nullable String> types) {
+        OtherTypesResponse.Builder response = OtherTypesResponse.newBuilder();
+        for (int i = 0; i < types.size(); i++) {
+            String type = types.get(i);
+            if (type != null) {
+                response.putTypes(i, type);
+            }
+        }
+        return response.build();
     }
 
     private static DeadLetterHeader header(RecordHeader header) {

@@ -25,6 +25,8 @@ import io.gq.proto.v1.ListDeadLettersRequest;
 import io.gq.proto.v1.ListDeadLettersResponse;
 import io.gq.proto.v1.ListQueuesRequest;
 import io.gq.proto.v1.ListQueuesResponse;
+import io.gq.proto.v1.OtherTypesRequest;
+import io.gq.proto.v1.OtherTypesResponse;
 import io.gq.proto.v1.PurgeQueueRequest;
 import io.gq.proto.v1.PurgeQueueResponse;
 import io.gq.proto.v1.QueueDepthRequest;
@@ -143,6 +145,15 @@ final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
                     charge.admit(largeBytes(response.getJobsList()));
                     return response;
                 });
+    }
+
+    @Override
+    public void otherTypes(OtherTypesRequest request, StreamObserver<OtherTypesResponse> out) {
+        Answers.respond(
+                out,
+                caller -> queues.otherTypes(
+                        caller, request.getQueue(), request.getPartition(), QueueRequests.knownJobs(request)),
+                QueueResponses::otherTypes);
     }
 
     @Override

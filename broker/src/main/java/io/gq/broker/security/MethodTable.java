@@ -114,6 +114,7 @@ public final class MethodTable {
             "gq.v1.Queues/Work",
             "gq.v1.Queues/Depth",
             "gq.v1.Queues/Jobs",
+            "gq.v1.Queues/OtherTypes",
             "gq.v1.Queues/Batch",
             "gq.v1.Queues/Alter",
             "gq.v1.Queues/Purge",

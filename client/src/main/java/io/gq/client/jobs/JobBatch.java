@@ -40,6 +40,7 @@ public final class JobBatch {
      * @param completion the job to run, without a key, delay or run time. Its id is replaced by {@link #completionId}, and its handler finds the
      *     counts in {@link RunningJob#batchResult}
      * @return KNOWN if the batch was already sealed
+     * @throws JobTypeConflictException if it was sealed with a job of another type
      */
     public EnqueueResult seal(NewJob completion) {
         return queue.seal(name, completion);

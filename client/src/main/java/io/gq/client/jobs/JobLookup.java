@@ -96,23 +96,6 @@ final class JobLookup {
         return found;
     }
 
-    /** Finds up to 1,000 ids in one partition. Without a key it returns only the first page, because each page searches all keys again. */
-    List<JobStatus> inPartition(int partition, Set<String> ids, @Nullable String key) {
-        JobsRequest.Builder request = JobsRequest.newBuilder().setQueue(queue).addAllIds(ids);
-        if (key != null) {
-            request.setKey(key);
-        }
-        return new Pages<JobStatus, Long>(0L, offset -> {
-                    JobsResponse response = page(request, partition, offset);
-                    return new Pages.Page<>(
-                            response.getJobsList().stream()
-                                    .map(JobLookup::status)
-                                    .toList(),
-                            key == null ? null : response.getNextOffsetsMap().get(partition));
-                })
-                .stream().toList();
-    }
-
     /** Finds the one job that an operation refers to. */
     Optional<JobStatus> one(String id, @Nullable String key) {
         List<JobStatus> jobs = find(List.of(id), key, false);

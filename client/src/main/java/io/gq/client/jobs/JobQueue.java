@@ -17,6 +17,7 @@ import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.QueueLimits;
+import io.gq.core.record.BatchHeaders;
 import io.gq.proto.v1.BatchRequest;
 import io.gq.proto.v1.BatchResponse;
 import io.gq.proto.v1.SettlementKind;
@@ -69,7 +70,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
         this.timeout = timeout;
         this.calls = new QueueCalls(runtime);
         this.lookup = new JobLookup(runtime, name, timeout);
-        this.knownTypes = new KnownTypes(runtime.outside(), lookup);
+        this.knownTypes = new KnownTypes(runtime, name, timeout);
     }
 
     /** Returns a view with a different request timeout. The default is 30 s. */
@@ -123,11 +124,11 @@ public final class JobQueue implements JobOperations, AutoCloseable {
      *
      * @return a future that completes when the broker has acknowledged the job, or fails with a {@link GqException},
      *     after which it is safe to submit the job again. That is a {@link JobTypeConflictException} if the known job has
-     *     another type, which only a caller with permission to read the queue finds out
+     *     another type, which needs brokers of 0.5.0 or later and the permission to describe the queue
      */
     @Override
     public CompletableFuture<EnqueueResult> submit(NewJob job) {
-        return send(job, false);
+        return send(record(job, false), job);
     }
 
     /**
@@ -138,7 +139,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
      */
     public CompletableFuture<EnqueueResult> replace(NewJob job) {
         requireReplace();
-        return send(job, true);
+        return send(record(job, true), job);
     }
 
     private void requireReplace() {
@@ -176,8 +177,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
     public EnqueueResult seal(String batch, NewJob completion) {
         ProducerRecord record = completion.completionRecord(name, batch);
         requireBatches();
-        return Futures.join(
-                send(record, written -> CompletableFuture.completedFuture(EnqueueResult.KNOWN)), "seal batch " + batch);
+        return Futures.join(send(record, completion.id(BatchHeaders.completionId(batch))), "seal batch " + batch);
     }
 
     BatchCounts counts(String batch) {
@@ -187,18 +187,13 @@ public final class JobQueue implements JobOperations, AutoCloseable {
         return new BatchCounts(batch, counts.getOpen(), counts.getCompleted(), counts.getDead(), counts.getCancelled());
     }
 
-    private CompletableFuture<EnqueueResult> send(NewJob job, boolean replace) {
-        return send(
-                record(job, replace),
-                written -> knownTypes.check(job, written.topicPartition().partition()));
-    }
-
-    private CompletableFuture<EnqueueResult> send(
-            ProducerRecord record, Function<RecordMetadata, CompletableFuture<EnqueueResult>> ifKnown) {
+    private CompletableFuture<EnqueueResult> send(ProducerRecord record, NewJob job) {
         CompletableFuture<RecordMetadata> sent = producer().send(record);
         return sent.thenCompose(written -> ((SendFuture<RecordMetadata>) sent)
                 .known()
-                .map(known -> known ? ifKnown.apply(written) : CompletableFuture.completedFuture(EnqueueResult.NEW))
+                .map(known -> known
+                        ? knownTypes.check(job, written.topicPartition().partition())
+                        : CompletableFuture.completedFuture(EnqueueResult.NEW))
                 .orElseGet(() -> CompletableFuture.completedFuture(EnqueueResult.UNREPORTED)));
     }
 

@@ -1,17 +1,18 @@
 package io.gq.client.jobs;
 
 import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toSet;
 
 import io.gq.client.GqException;
-import io.gq.client.internal.Causes;
 import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.LeaderCalls;
 import io.gq.core.ErrorCode;
+import io.gq.proto.v1.KnownJob;
+import io.gq.proto.v1.OtherTypesRequest;
+import io.gq.proto.v1.QueuesGrpc;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -29,15 +30,14 @@ import org.jspecify.annotations.Nullable;
 final class KnownTypes {
 
     private static final int BATCH_MAX = 1_000;
-    /** The length to which brokers shorten the key and the type in a job's status. */
-    private static final int TEXT_MAX = 255;
-    /** This many jobs of one key get a request of their own, which excludes the jobs of other keys with the same ids. */
-    private static final int OWN_REQUEST_MIN = 16;
+    /** Keys and types can be long. With one more job, a request stays within a broker's limit. */
+    private static final int BATCH_BYTES_MAX = 256 << 10;
     /** How long a denied lookup is not repeated, because each denial is an entry in the audit log. */
     private static final Duration DENIAL = Duration.ofMinutes(1);
 
     private final LongSupplier nanoTime;
-    private final JobLookup lookup;
+    private final String queue;
+    private final LeaderCalls leaders;
     private final Executor executor;
 
     // Guarded by this.
@@ -47,13 +47,12 @@ final class KnownTypes {
 
     private volatile @Nullable Thread checker;
 
-    private record Identity(String key, String id) {}
+    private record Check(int partition, KnownJob job, CompletableFuture<EnqueueResult> result) {}
 
-    private record Check(int partition, String key, String id, String type, CompletableFuture<EnqueueResult> result) {}
-
-    KnownTypes(ClientRuntime.Outside outside, JobLookup lookup) {
-        this.nanoTime = outside.nanoTime();
-        this.lookup = lookup;
+    KnownTypes(ClientRuntime runtime, String queue, Duration timeout) {
+        this.nanoTime = runtime.outside().nanoTime();
+        this.queue = queue;
+        this.leaders = new LeaderCalls(runtime, queue, timeout);
         this.deniedUntil = nanoTime.getAsLong();
         this.executor = new ThreadPoolExecutor(
                 0,
@@ -61,7 +60,7 @@ final class KnownTypes {
                 1,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                outside.threads().named("gq-jobs-known"));
+                runtime.outside().threads().named("gq-jobs-known"));
     }
 
     /** Returns a future that completes with KNOWN, or fails with {@link JobTypeConflictException} or the failure of the lookup. */
@@ -69,8 +68,12 @@ final class KnownTypes {
         if (deniedUntil - nanoTime.getAsLong() > 0) {
             return CompletableFuture.completedFuture(EnqueueResult.KNOWN);
         }
-        String key = job.key() == null ? job.id() : job.key();
-        Check check = new Check(partition, key, job.id(), job.type(), new CompletableFuture<>());
+        KnownJob known = KnownJob.newBuilder()
+                .setId(job.id())
+                .setKey(job.key() == null ? job.id() : job.key())
+                .setType(job.type())
+                .build();
+        Check check = new Check(partition, known, new CompletableFuture<>());
         waiting.add(check);
         if (!busy) {
             executor.execute(this::checkAll);
@@ -92,8 +95,11 @@ final class KnownTypes {
 
     private synchronized List<Check> take() {
         List<Check> batch = new ArrayList<>();
-        while (batch.size() < BATCH_MAX && !waiting.isEmpty()) {
-            batch.add(waiting.remove());
+        int bytes = 0;
+        while (batch.size() < BATCH_MAX && bytes < BATCH_BYTES_MAX && !waiting.isEmpty()) {
+            Check check = waiting.remove();
+            bytes += check.job().getSerializedSize();
+            batch.add(check);
         }
         if (batch.isEmpty()) {
             busy = false;
@@ -103,46 +109,34 @@ final class KnownTypes {
     }
 
     private void checkPartition(int partition, List<Check> checks) {
-        Map<String, List<Check>> byKey = checks.stream().collect(groupingBy(Check::key));
-        List<Check> mixed = new ArrayList<>();
-        byKey.forEach((key, same) -> {
-            if (byKey.size() == 1 || same.size() >= OWN_REQUEST_MIN || key.length() >= TEXT_MAX - 1) {
-                checkKey(partition, key, same);
-            } else {
-                mixed.addAll(same);
-            }
-        });
-        if (!mixed.isEmpty()) {
-            // The jobs of other keys can crowd a job out of the response.
-            compare(partition, null, mixed).stream()
-                    .collect(groupingBy(Check::key))
-                    .forEach((key, missing) -> checkKey(partition, key, missing));
-        }
-    }
-
-    private void checkKey(int partition, String key, List<Check> checks) {
-        compare(partition, key, checks).forEach(gone -> gone.result().complete(EnqueueResult.KNOWN));
-    }
-
-    /** Completes the checks whose jobs it finds, and returns the others. */
-    private List<Check> compare(int partition, @Nullable String key, List<Check> checks) {
-        Map<Identity, String> types = new HashMap<>();
-        for (JobStatus job :
-                lookup.inPartition(partition, checks.stream().map(Check::id).collect(toSet()), key)) {
-            types.put(new Identity(key == null ? job.key() : key, job.id()), job.type());
-        }
-        List<Check> missing = new ArrayList<>();
-        for (Check check : checks) {
-            String known = types.get(new Identity(check.key(), check.id()));
-            if (known == null) {
-                missing.add(check);
-            } else if (known.equals(Causes.truncate(check.type(), TEXT_MAX))) {
+        Map<Integer, String> others = otherTypes(partition, checks);
+        for (int i = 0; i < checks.size(); i++) {
+            Check check = checks.get(i);
+            String other = others.get(i);
+            if (other == null) {
                 check.result().complete(EnqueueResult.KNOWN);
             } else {
-                check.result().completeExceptionally(new JobTypeConflictException(check.id(), check.type(), known));
+                check.result()
+                        .completeExceptionally(new JobTypeConflictException(
+                                check.job().getId(), check.job().getType(), other));
             }
         }
-        return missing;
+    }
+
+    /** A leader before 0.5.0 reports none. */
+    private Map<Integer, String> otherTypes(int partition, List<Check> checks) {
+        OtherTypesRequest.Builder request =
+                OtherTypesRequest.newBuilder().setQueue(queue).setPartition(partition);
+        checks.forEach(check -> request.addJobs(check.job()));
+        try {
+            return leaders.repeatable(partition, QueuesGrpc.getOtherTypesMethod(), request.build())
+                    .getTypesMap();
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNSUPPORTED_VERSION) {
+                throw e;
+            }
+            return Map.of();
+        }
     }
 
     /** Also ends the waiting checks, because each further batch would take as long to fail. */

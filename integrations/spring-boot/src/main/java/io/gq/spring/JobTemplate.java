@@ -89,6 +89,8 @@ public final class JobTemplate {
      *
      * @param completion runs when all of the jobs have ended; see {@link JobBatch#seal}
      * @return the completion job
+     * @throws JobTypeConflictException if a job is known with another type, in which case the batch is not sealed, or if the batch was
+     *     sealed with a job of another type
      */
     public JobHandle enqueueBatch(String name, Collection<NewJob> jobs, NewJob completion) {
         String completionId = BatchHeaders.completionId(BatchHeaders.checkName(name));

@@ -9,6 +9,7 @@ import io.gq.client.ClientTls;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
+import io.gq.client.jobs.JobTypeConflictException;
 import io.gq.client.jobs.NewJob;
 import io.gq.core.security.Acl;
 import io.gq.core.security.Operation;
@@ -160,9 +161,9 @@ class SecureBrokerTest {
             NewJob job = jobs.newJob("other", 1);
 
             assertThat(jobs.enqueueAll(List.of(job)).added()).isOne();
-            assertThat(jobs.enqueueAll(List.of(job.type("another"))).known())
-                    .as("the user cannot look up the known job's type")
-                    .isOne();
+            assertThat(jobs.enqueueAll(List.of(job)).known()).isOne();
+            assertThatExceptionOfType(JobTypeConflictException.class)
+                    .isThrownBy(() -> jobs.enqueue(job.type("another")));
             assertThat(context.getBean(HealthIndicator.class).health().getStatus())
                     .isEqualTo(Status.UP);
             assertThatExceptionOfType(GqException.class)

@@ -33,7 +33,7 @@ class JobBatchCommandsTest {
                 .contains("line 1: batch: 'other'");
         assertThat(cli.ok("batch status rows")).contains("not sealed").containsPattern("4 +0 +0 +0");
         assertThat(cli.ok("batch seal rows --type report --payload hello")).contains("with 4 jobs (4 open)");
-        assertThat(cli.ok("batch seal rows --type other")).contains("already sealed");
+        assertThat(cli.ok("batch seal rows --type other")).contains("already sealed", "a job of type 'report'");
         assertThat(cli.ok("batch status rows")
                         + cli.ok("list")
                         + new AdminTool(cluster)

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.gq.client.GqClient;
 import io.gq.client.jobs.EnqueueCounts;
+import io.gq.client.jobs.EnqueueResult;
 import io.gq.client.jobs.JobHandler;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobState;
@@ -139,6 +140,34 @@ class JobFormatsTest {
             assertThatThrownBy(() -> jobs.enqueue(ship).join()).hasCauseInstanceOf(JobTypeConflictException.class);
             assertThatThrownBy(() -> jobs.replace(charge.type("")).join())
                     .hasCauseInstanceOf(JobTypeConflictException.class);
+        }
+    }
+
+    @Test
+    void shouldRejectSealingABatchAgainWithAnotherType(ClusterFixture cluster) {
+        NewJob report = NewJob.ofText("ignored", "").type("report");
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                JobQueue jobs = client.jobs("seal-conflicts").create(2)) {
+            assertThat(jobs.seal("may", report)).isEqualTo(EnqueueResult.NEW);
+            assertThat(jobs.seal("may", report)).isEqualTo(EnqueueResult.KNOWN);
+
+            assertThatExceptionOfType(JobTypeConflictException.class)
+                    .isThrownBy(() -> jobs.seal("may", report.type("mail")))
+                    .extracting(JobTypeConflictException::id, JobTypeConflictException::knownType)
+                    .containsExactly("may@completion", "report");
+        }
+    }
+
+    @Test
+    void shouldCheckKnownJobsWhoseKeysExceedOneRequest(ClusterFixture cluster) {
+        List<NewJob> all = IntStream.range(0, 300)
+                .mapToObj(i -> NewJob.ofText("job-" + i, "").key("k".repeat(100_000)))
+                .toList();
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                JobQueue jobs = client.jobs("long-keys").create(1)) {
+            jobs.enqueueAll(all);
+
+            assertThat(jobs.submitAll(all).known()).isEqualTo(300);
         }
     }
 

@@ -134,7 +134,7 @@ public final class InMemoryJobQueue implements JobOperations {
             open.add(added);
             return EnqueueResult.NEW;
         }
-        if (afterBatch.isEmpty() && !known.job.type().equals(job.type())) {
+        if (!known.job.type().equals(job.type())) {
             throw new JobTypeConflictException(job.id(), job.type(), known.job.type());
         }
         return EnqueueResult.KNOWN;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.gq.client.GqException;
 import io.gq.client.jobs.EnqueueCounts;
+import io.gq.client.jobs.EnqueueResult;
 import io.gq.client.jobs.JobEvent;
 import io.gq.client.jobs.JobFailedException;
 import io.gq.client.jobs.JobHandlers;
@@ -126,5 +127,8 @@ class InMemoryJobQueueTest {
         queue.seal("may", job("ignored").type("summary"));
 
         assertThat(ended("may@completion").result()).isEqualTo("2 completed");
+        assertThat(queue.seal("may", job("again").type("summary"))).isEqualTo(EnqueueResult.KNOWN);
+        assertThatExceptionOfType(JobTypeConflictException.class)
+                .isThrownBy(() -> queue.seal("may", job("again").type("other")));
     }
 }
