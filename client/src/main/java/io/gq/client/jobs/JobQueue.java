@@ -25,14 +25,16 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -353,22 +355,26 @@ public final class JobQueue implements JobOperations, AutoCloseable {
 
     /**
      * Waits until a job is completed, dead or cancelled. Once the job has been found, broker outages do not end the wait.
+     * If brokers do not respond, it can exceed the limit by the client's request timeout, which is 2 s by default.
      *
      * @return the final status, or nothing if the queue does not know the job
-     * @throws GqException TIMEOUT if the job has not ended within the limit
+     * @throws GqException TIMEOUT if the job has not ended within the limit, or the last failure if the brokers are unavailable then
      */
     @Override
     public Optional<JobStatus> await(String id, @Nullable String key, Duration limit) {
         Predicate<Optional<JobStatus>> ended =
                 job -> job.isEmpty() || job.get().state().terminal();
-        Optional<JobStatus> first = lookup.one(id, key);
+        LongSupplier clock = runtime.outside().nanoTime();
+        long deadline = clock.getAsLong() + TimeLimits.bounded(limit).toNanos();
+        Supplier<Duration> remaining = () -> Duration.ofNanos(deadline - clock.getAsLong());
+        Optional<JobStatus> first = lookupWithin(remaining.get()).one(id, key);
         if (ended.test(first)) {
             return first;
         }
         String foundKey = first.orElseThrow().key();
         Optional<JobStatus> last = calls.pollUntil(
-                TimeLimits.bounded(limit),
-                () -> lookup.one(id, foundKey.equals(id) || foundKey.isEmpty() ? key : foundKey),
+                remaining.get(),
+                () -> lookupWithin(remaining.get()).one(id, foundKey.equals(id) || foundKey.isEmpty() ? key : foundKey),
                 ended);
         if (!ended.test(last)) {
             throw new GqException(
@@ -383,6 +389,12 @@ public final class JobQueue implements JobOperations, AutoCloseable {
                     null);
         }
         return last;
+    }
+
+    /** Always leaves the time for one request, so that a short limit still finds a job that has ended. */
+    private JobLookup lookupWithin(Duration remaining) {
+        Duration enough = Collections.max(List.of(remaining, runtime.config().requestTimeout()));
+        return enough.compareTo(timeout) < 0 ? new JobLookup(runtime, name, enough) : lookup;
     }
 
     /** Calls {@link #cancel(String, String)} without a key. */

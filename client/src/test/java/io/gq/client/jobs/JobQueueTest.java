@@ -34,4 +34,16 @@ class JobQueueTest {
                     .isEqualTo(ErrorCode.BROKER_UNAVAILABLE);
         }
     }
+
+    @Test
+    @Timeout(60)
+    void shouldEndAWaitAtItsOwnLimitWhenNoBrokerResponds() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                GqClient client = GqClient.connect("127.0.0.1:" + silent.getLocalPort());
+                JobQueue jobs = client.jobs("orders").within(Duration.ofHours(1))) {
+            assertThat(catchThrowableOfType(GqException.class, () -> jobs.await("any", Duration.ofMillis(100)))
+                            .code())
+                    .isEqualTo(ErrorCode.BROKER_UNAVAILABLE);
+        }
+    }
 }
