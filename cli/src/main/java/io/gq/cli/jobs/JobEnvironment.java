@@ -24,6 +24,7 @@ final class JobEnvironment {
         // Keys may be binary or very long, which the environment cannot hold.
         variables.put("GQ_JOB_KEY", JobText.shortened(job.key(), KEY_MAX).replace("\0", ""));
         variables.put("GQ_JOB_TYPE", job.type());
+        variables.put("GQ_JOB_FORMAT", job.format().label());
         variables.put("GQ_JOB_QUEUE", queue);
         variables.put("GQ_JOB_ATTEMPT", Integer.toString(job.attempt()));
         variables.put("GQ_JOB_BATCH", job.batch());

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
         description = {
             "Run a worker that executes jobs.",
             "--exec runs a shell command for each job, with the payload on standard input. Exit code 0 completes the job, with the last 64 KB of the output as its result; any other code fails the attempt. A job can run more than once, so the command should be idempotent.",
-            "The command's environment has GQ_JOB_ID, GQ_JOB_KEY, GQ_JOB_TYPE, GQ_JOB_QUEUE, GQ_JOB_ATTEMPT and GQ_JOB_BATCH. For a completion job, GQ_BATCH_NAME, GQ_BATCH_COMPLETED, GQ_BATCH_DEAD and GQ_BATCH_CANCELLED describe the batch that has ended; otherwise they are empty. The job's headers traceparent, tracestate and baggage become TRACEPARENT, TRACESTATE and BAGGAGE.",
+            "The command's environment has GQ_JOB_ID, GQ_JOB_KEY, GQ_JOB_TYPE, GQ_JOB_QUEUE, GQ_JOB_ATTEMPT, GQ_JOB_BATCH and GQ_JOB_FORMAT (text, json, bytes, or empty for an unmarked payload). For a completion job, GQ_BATCH_NAME, GQ_BATCH_COMPLETED, GQ_BATCH_DEAD and GQ_BATCH_CANCELLED describe the batch that has ended; otherwise they are empty. The job's headers traceparent, tracestate and baggage become TRACEPARENT, TRACESTATE and BAGGAGE.",
             "The worker waits for a queue that does not exist yet. Ctrl-C lets running jobs finish. A second Ctrl-C, a timeout, a cancellation or the death of the worker kills the command and its child processes."
         })
 @CommandHelp(

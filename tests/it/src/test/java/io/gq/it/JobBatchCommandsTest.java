@@ -50,9 +50,9 @@ class JobBatchCommandsTest {
                 "echo \"$GQ_JOB_BATCH/$GQ_BATCH_NAME\"; test $GQ_JOB_ID != bad");
         assertThat(cli.ok("wait a")).isEqualTo("rows/\n");
         assertThat(cli.ok("batch cancel rows")).isEqualTo("cancelled: 1\n");
-        cli.ok("run --max 1 --type report --exec", "cat; echo; " + COUNTS);
+        cli.ok("run --max 1 --type report --exec", "cat; echo; echo $GQ_JOB_FORMAT; " + COUNTS);
 
-        assertThat(cli.ok("wait rows@completion")).isEqualTo("hello\nrows 2 1 1\n");
+        assertThat(cli.ok("wait rows@completion")).isEqualTo("hello\ntext\nrows 2 1 1\n");
         assertThat(waiting.get().exit()).isOne();
         assertThat(waiting.get().out()).containsPattern("0 +2 +1 +1").contains("rows@completion: completed");
     }
