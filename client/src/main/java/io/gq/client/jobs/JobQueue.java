@@ -17,6 +17,7 @@ import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.QueueLimits;
+import io.gq.core.record.BatchHeaders;
 import io.gq.proto.v1.BatchRequest;
 import io.gq.proto.v1.BatchResponse;
 import io.gq.proto.v1.SettlementKind;
@@ -24,14 +25,16 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,7 +72,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
         this.timeout = timeout;
         this.calls = new QueueCalls(runtime);
         this.lookup = new JobLookup(runtime, name, timeout);
-        this.knownTypes = new KnownTypes(runtime.outside(), lookup);
+        this.knownTypes = new KnownTypes(runtime, name, timeout);
     }
 
     /** Returns a view with a different request timeout. The default is 30 s. */
@@ -123,11 +126,11 @@ public final class JobQueue implements JobOperations, AutoCloseable {
      *
      * @return a future that completes when the broker has acknowledged the job, or fails with a {@link GqException},
      *     after which it is safe to submit the job again. That is a {@link JobTypeConflictException} if the known job has
-     *     another type, which only a caller with permission to read the queue finds out
+     *     another type, which needs brokers of 0.5.0 or later and the permission to describe the queue
      */
     @Override
     public CompletableFuture<EnqueueResult> submit(NewJob job) {
-        return send(job, false);
+        return send(record(job, false), job);
     }
 
     /**
@@ -138,7 +141,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
      */
     public CompletableFuture<EnqueueResult> replace(NewJob job) {
         requireReplace();
-        return send(job, true);
+        return send(record(job, true), job);
     }
 
     private void requireReplace() {
@@ -176,8 +179,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
     public EnqueueResult seal(String batch, NewJob completion) {
         ProducerRecord record = completion.completionRecord(name, batch);
         requireBatches();
-        return Futures.join(
-                send(record, written -> CompletableFuture.completedFuture(EnqueueResult.KNOWN)), "seal batch " + batch);
+        return Futures.join(send(record, completion.id(BatchHeaders.completionId(batch))), "seal batch " + batch);
     }
 
     BatchCounts counts(String batch) {
@@ -187,18 +189,13 @@ public final class JobQueue implements JobOperations, AutoCloseable {
         return new BatchCounts(batch, counts.getOpen(), counts.getCompleted(), counts.getDead(), counts.getCancelled());
     }
 
-    private CompletableFuture<EnqueueResult> send(NewJob job, boolean replace) {
-        return send(
-                record(job, replace),
-                written -> knownTypes.check(job, written.topicPartition().partition()));
-    }
-
-    private CompletableFuture<EnqueueResult> send(
-            ProducerRecord record, Function<RecordMetadata, CompletableFuture<EnqueueResult>> ifKnown) {
+    private CompletableFuture<EnqueueResult> send(ProducerRecord record, NewJob job) {
         CompletableFuture<RecordMetadata> sent = producer().send(record);
         return sent.thenCompose(written -> ((SendFuture<RecordMetadata>) sent)
                 .known()
-                .map(known -> known ? ifKnown.apply(written) : CompletableFuture.completedFuture(EnqueueResult.NEW))
+                .map(known -> known
+                        ? knownTypes.check(job, written.topicPartition().partition())
+                        : CompletableFuture.completedFuture(EnqueueResult.NEW))
                 .orElseGet(() -> CompletableFuture.completedFuture(EnqueueResult.UNREPORTED)));
     }
 
@@ -358,22 +355,26 @@ public final class JobQueue implements JobOperations, AutoCloseable {
 
     /**
      * Waits until a job is completed, dead or cancelled. Once the job has been found, broker outages do not end the wait.
+     * If brokers do not respond, it can exceed the limit by the client's request timeout, which is 2 s by default.
      *
      * @return the final status, or nothing if the queue does not know the job
-     * @throws GqException TIMEOUT if the job has not ended within the limit
+     * @throws GqException TIMEOUT if the job has not ended within the limit, or the last failure if the brokers are unavailable then
      */
     @Override
     public Optional<JobStatus> await(String id, @Nullable String key, Duration limit) {
         Predicate<Optional<JobStatus>> ended =
                 job -> job.isEmpty() || job.get().state().terminal();
-        Optional<JobStatus> first = lookup.one(id, key);
+        LongSupplier clock = runtime.outside().nanoTime();
+        long deadline = clock.getAsLong() + TimeLimits.bounded(limit).toNanos();
+        Supplier<Duration> remaining = () -> Duration.ofNanos(deadline - clock.getAsLong());
+        Optional<JobStatus> first = lookupWithin(remaining.get()).one(id, key);
         if (ended.test(first)) {
             return first;
         }
         String foundKey = first.orElseThrow().key();
         Optional<JobStatus> last = calls.pollUntil(
-                TimeLimits.bounded(limit),
-                () -> lookup.one(id, foundKey.equals(id) || foundKey.isEmpty() ? key : foundKey),
+                remaining.get(),
+                () -> lookupWithin(remaining.get()).one(id, foundKey.equals(id) || foundKey.isEmpty() ? key : foundKey),
                 ended);
         if (!ended.test(last)) {
             throw new GqException(
@@ -388,6 +389,12 @@ public final class JobQueue implements JobOperations, AutoCloseable {
                     null);
         }
         return last;
+    }
+
+    /** Always leaves the time for one request, so that a short limit still finds a job that has ended. */
+    private JobLookup lookupWithin(Duration remaining) {
+        Duration enough = Collections.max(List.of(remaining, runtime.config().requestTimeout()));
+        return enough.compareTo(timeout) < 0 ? new JobLookup(runtime, name, enough) : lookup;
     }
 
     /** Calls {@link #cancel(String, String)} without a key. */
