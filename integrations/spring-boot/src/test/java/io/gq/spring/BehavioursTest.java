@@ -163,11 +163,11 @@ class BehavioursTest {
         }
     }
 
+    /** The response to the progress report notifies the worker of a cancellation. */
     private static Object hang(RunningJob job) throws InterruptedException {
-        for (int report = 0; ; report++) {
-            job.progress(Integer.toString(report));
-            Thread.sleep(50);
-        }
+        job.progress("waiting");
+        new CountDownLatch(1).await();
+        return "not interrupted";
     }
 
     private static void note(JobEvent event) {

@@ -107,8 +107,10 @@ class RestJobValuesTest {
             String id = "j" + formats.size();
             api.post(201, "/queues/output/jobs", "{'id':'" + id + "','payload':" + words[0] + "}");
             String command = "jobs run --queue output --max 1 --exec cat " + (words.length > 1 ? words[1] : "");
-            assertThat(new AdminTool(cluster).gq(command.strip().split(" ")).exit()).isZero();
-            formats.add(api.get("/queues/output/jobs/" + id).path("result_format").asText());
+            assertThat(new AdminTool(cluster).gq(command.strip().split(" ")).exit())
+                    .isZero();
+            formats.add(
+                    api.get("/queues/output/jobs/" + id).path("result_format").asText());
         }
 
         assertThat(formats).containsExactly("text", "", "", "text");
