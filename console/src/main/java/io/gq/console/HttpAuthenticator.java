@@ -46,8 +46,8 @@ final class HttpAuthenticator {
     }
 
     static Origin origin(HttpServerRequest request) {
-        String address =
-                requireNonNullElse(request.remoteAddress().hostAddress(), "").replaceFirst("%.*", "");
+        String scoped = requireNonNullElse(request.remoteAddress().hostAddress(), "");
+        String address = scoped.split("%", 2)[0];
         return new Origin("http", Origin.parseAddress(address).orElse(""), request.isSSL());
     }
 

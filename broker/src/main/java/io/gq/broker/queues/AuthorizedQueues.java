@@ -17,6 +17,7 @@ import io.gq.core.service.TopicSpec;
 import io.gq.core.service.WorkStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -56,11 +57,18 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
     @Override
     public List<Queue> list(Principal principal) {
         return service.list(principal).stream()
-                .filter(queue -> permissions
-                        .authorizer()
-                        .allowsOrOwns(principal, Operation.DESCRIBE, Resource.group(queue.name()), held(queue.name())))
-                .filter(queue -> !shareGroupDenies(principal, Operation.DESCRIBE, queue.name()))
+                .filter(queue -> maySee(principal, queue.name()))
                 .toList();
+    }
+
+    @Override
+    public Optional<Queue> find(Principal principal, String name) {
+        return service.find(principal, name).filter(queue -> maySee(principal, name));
+    }
+
+    private boolean maySee(Principal principal, String queue) {
+        return permissions.authorizer().allowsOrOwns(principal, Operation.DESCRIBE, Resource.group(queue), held(queue))
+                && !shareGroupDenies(principal, Operation.DESCRIBE, queue);
     }
 
     @Override

@@ -36,6 +36,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +108,11 @@ final class LeaderQueueService implements QueueService {
     @Override
     public List<Queue> list(Principal principal) {
         return admin.list();
+    }
+
+    @Override
+    public Optional<Queue> find(Principal principal, String name) {
+        return admin.describe(name);
     }
 
     @Override

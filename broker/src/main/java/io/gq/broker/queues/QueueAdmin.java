@@ -237,6 +237,10 @@ final class QueueAdmin {
                 .toList();
     }
 
+    Optional<Queue> describe(String name) {
+        return images.current().queue(name).map(QueueAdmin::describe);
+    }
+
     private static PlacedQueue find(ClusterImage image, String name) {
         return image.queue(name).orElseThrow(() -> QueueChecks.unknown(name));
     }

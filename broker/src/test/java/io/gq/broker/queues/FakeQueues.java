@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,11 @@ final class FakeQueues implements QueueService {
     @Override
     public List<Queue> list(Principal principal) {
         return List.of();
+    }
+
+    @Override
+    public Optional<Queue> find(Principal principal, String name) {
+        return Optional.empty();
     }
 
     @Override

@@ -27,8 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Routes {@link Call}s. A call runs the same authorized function whether it is local or forwarded. Thread-safe. */
 public final class Cluster {
@@ -215,6 +217,20 @@ public final class Cluster {
         return retry(() -> at(leader(topic(principal, topic), partition), principal, call, argument));
     }
 
+    /** Like the other form, for a caller that has just described the topic. Only a retry describes it again. */
+    public <Q, R> CompletableFuture<R> atLeader(
+            Principal principal, TopicDescription topic, int partition, Call<Q, R> call, Q argument) {
+        AtomicReference<@Nullable TopicDescription> described = new AtomicReference<>(topic);
+        return retry(() -> {
+            TopicDescription known = described.getAndSet(null);
+            return at(
+                    leader(known == null ? topic(principal, topic.name()) : known, partition),
+                    principal,
+                    call,
+                    argument);
+        });
+    }
+
     public <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> action) {
         return retry(action, deadline(ELECTION_WAIT));
     }
@@ -297,11 +313,10 @@ public final class Cluster {
     }
 
     public QueueService.Queue queue(Principal principal, String name) {
-        // The list would merely omit it, which is neither audited nor helpful to the caller.
+        // The lookup would merely omit it, which is neither audited nor helpful to the caller.
         backend.security().authorizer().check(principal, Operation.DESCRIBE, Resource.group(name));
-        return local().queues().list(principal).stream()
-                .filter(queue -> queue.name().equals(name))
-                .findFirst()
+        return local().queues()
+                .find(principal, name)
                 .orElseThrow(() -> new BrokerException(
                         ErrorCode.UNKNOWN_QUEUE, "Queue " + Failures.quote(name) + " does not exist."));
     }

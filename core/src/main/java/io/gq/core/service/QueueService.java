@@ -15,6 +15,7 @@ import io.gq.core.queue.UnmatchedJobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -63,6 +64,9 @@ public interface QueueService {
 
     /** All queues, sorted by name. */
     List<Queue> list(Principal principal);
+
+    /** Returns the queue if {@link #list} has it, without describing the others. */
+    Optional<Queue> find(Principal principal, String name);
 
     /** The cluster's feature level, which determines the supported operations. */
     int featureLevel();
