@@ -24,8 +24,10 @@ def run_program(source: str, broker: Broker, queue: str) -> list[str]:
     return run(sys.executable, "-c", textwrap.dedent(source), env=env).split()
 
 
-def test_gevent_application_sees_no_event_loop_and_keeps_running(app: gq.App, broker: Broker) -> None:
-    program = """
+@pytest.mark.parametrize("start", ["pass", "os.fork() and os._exit(os.wait()[1] and 1)"], ids=["direct", "forked"])
+def test_gevent_application_sees_no_event_loop_and_keeps_running(start: str, app: gq.App, broker: Broker) -> None:
+    program = f"""
+        import os, threading; {start}
         from gevent import monkey; monkey.patch_all()
         import asyncio, logging, os, subprocess, gevent, gq
         loops = set()

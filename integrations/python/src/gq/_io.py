@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+import sys
 import threading
 from collections.abc import Coroutine
 from concurrent.futures import Future
@@ -75,7 +76,7 @@ class IoThread:
         if not self._started:
             with self._lock:
                 if not self._started:
-                    if threads_are_greenlets() and threading.get_native_id() != threading.main_thread().native_id:
+                    if threads_are_greenlets() and not sys.modules["gevent"].get_hub().main_hub:
                         raise RuntimeError("A greenlet of gevent's thread pool would run only during its tasks.")
                     start_daemon("gq-io", self._run)
                     self._started = True

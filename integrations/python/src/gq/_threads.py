@@ -75,7 +75,7 @@ _Selector: Any = getattr(selectors, "PollSelector", selectors.SelectSelector)
 def _thread_selector() -> Any:
     """gevent can patch poll without patching threads. Its poll fails on a thread that has no other greenlet."""
     selector = _Selector()
-    if (monkey := sys.modules.get("gevent.monkey")) and isinstance(selector, selectors.PollSelector):
+    if (monkey := sys.modules.get("gevent.monkey")) and hasattr(selector, "_selector"):
         vars(selector)["_selector"] = monkey.get_original("select", "poll")()
     return selector
 
