@@ -22,6 +22,8 @@ import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.ContainerSerializer;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.ser.std.CalendarSerializer;
+import com.fasterxml.jackson.databind.ser.std.DateSerializer;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.databind.type.TypeBindings;
 import com.fasterxml.jackson.databind.type.TypeFactory;
@@ -75,7 +77,7 @@ final class Jackson2 implements JsonLibrary {
                         JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS))
                 .registerModule(new SimpleModule("gq")
                         .addSerializer(new Rejecting(Future.class, FUTURE))
-                        .setSerializerModifier(new NoHiddenData()));
+                        .setSerializerModifier(new Lossless()));
     }
 
     private List<ObjectMapper> fallbackCopies() {
@@ -192,12 +194,18 @@ final class Jackson2 implements JsonLibrary {
         }
     }
 
-    private static final class NoHiddenData extends BeanSerializerModifier {
+    private static final class Lossless extends BeanSerializerModifier {
         private static final long serialVersionUID = 1L;
 
         @Override
         public JsonSerializer<?> modifySerializer(
                 SerializationConfig config, BeanDescription bean, JsonSerializer<?> serializer) {
+            if (serializer instanceof DateSerializer dates && DateFormats.rounds(config.getDateFormat())) {
+                return dates.withFormat(true, null);
+            }
+            if (serializer instanceof CalendarSerializer dates && DateFormats.rounds(config.getDateFormat())) {
+                return dates.withFormat(true, null);
+            }
             boolean empty = (serializer instanceof UnknownSerializer || serializer instanceof BeanSerializerBase)
                     && !serializer.properties().hasNext()
                     && bean.findAnyGetter() == null;

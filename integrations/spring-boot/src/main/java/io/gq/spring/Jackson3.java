@@ -33,6 +33,8 @@ import tools.jackson.databind.node.StringNode;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.ser.jdk.JavaUtilCalendarSerializer;
+import tools.jackson.databind.ser.jdk.JavaUtilDateSerializer;
 import tools.jackson.databind.ser.std.StdContainerSerializer;
 import tools.jackson.databind.ser.std.StdSerializer;
 import tools.jackson.databind.type.TypeBindings;
@@ -75,7 +77,7 @@ final class Jackson3 implements JsonLibrary {
                         own -> JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS))
                 .addModule(new SimpleModule("gq")
                         .addSerializer(new Rejecting(Future.class, FUTURE))
-                        .setSerializerModifier(new NoHiddenData()))
+                        .setSerializerModifier(new Lossless()))
                 .build();
     }
 
@@ -180,12 +182,18 @@ final class Jackson3 implements JsonLibrary {
         }
     }
 
-    private static final class NoHiddenData extends ValueSerializerModifier {
+    private static final class Lossless extends ValueSerializerModifier {
         private static final long serialVersionUID = 1L;
 
         @Override
         public ValueSerializer<?> modifySerializer(
                 SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> serializer) {
+            if (serializer instanceof JavaUtilDateSerializer dates && DateFormats.rounds(config.getDateFormat())) {
+                return dates.withFormat(true, null);
+            }
+            if (serializer instanceof JavaUtilCalendarSerializer dates && DateFormats.rounds(config.getDateFormat())) {
+                return dates.withFormat(true, null);
+            }
             boolean empty = (serializer instanceof UnknownSerializer || serializer instanceof BeanSerializerBase)
                     && !serializer.properties().hasNext();
             Class<?> type = bean.getBeanClass();

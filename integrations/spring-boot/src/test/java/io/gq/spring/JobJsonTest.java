@@ -29,10 +29,14 @@ import io.gq.core.queue.JobFormat;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.text.SimpleDateFormat;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -227,6 +231,22 @@ class JobJsonTest {
         assertThat(configured.read(sent, JSON, Parcel.class)).isEqualTo(parcel);
         assertThat(configured.read("{\"Mail\":{\"to\":\"ada\"}}", UNMARKED, Mail.class))
                 .isEqualTo(new Mail("ada"));
+    }
+
+    @Test
+    void shouldKeepADateThatTheMappersFormatWouldRound() throws IOException {
+        Date sent = Date.from(Instant.parse("2027-01-02T03:04:05.678Z"));
+        JobJson rounding = withDateFormat("yyyy-MM-dd");
+        JobJson exact = withDateFormat("dd.MM.yyyy HH:mm:ss.SSS Z");
+
+        assertThat(rounding.read(written(rounding, sent), JSON, Date.class)).isEqualTo(sent);
+        assertThat(written(exact, sent)).contains(".01.2027 ");
+    }
+
+    private JobJson withDateFormat(String pattern) {
+        return json(
+                new ObjectMapper().setDateFormat(new SimpleDateFormat(pattern, Locale.ROOT)),
+                JsonMapper.builder().defaultDateFormat(new SimpleDateFormat(pattern, Locale.ROOT)));
     }
 
     @Test
