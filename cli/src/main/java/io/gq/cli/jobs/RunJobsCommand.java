@@ -117,7 +117,7 @@ final class RunJobsCommand extends ClientCommand {
             names = "--result-format",
             paramLabel = "FORMAT",
             description =
-                    "What the output of --exec is to the libraries: text or json. Default: text, unless it starts with { or [.")
+                    "Format of the result that --exec prints: text or json. Default: text, unless it starts with { or [.")
     @Nullable
     ResultFormat resultFormat;
 

@@ -36,7 +36,7 @@ final class RecordWriter {
                         .orElse(Compression.NONE),
                 cluster.backend().clock().millis(),
                 cluster.local().cluster().node(principal).batchBytesMax());
-        return cluster.atLeader(principal, topic, partition, append, new Append(name, partition, batch));
+        return cluster.atLeader(principal, name, partition, append, new Append(name, partition, batch));
     }
 
     /** Chooses a partition for records without a key, preferring one that has a leader. */

@@ -27,10 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Routes {@link Call}s. A call runs the same authorized function whether it is local or forwarded. Thread-safe. */
 public final class Cluster {
@@ -215,20 +213,6 @@ public final class Cluster {
     public <Q, R> CompletableFuture<R> atLeader(
             Principal principal, String topic, int partition, Call<Q, R> call, Q argument) {
         return retry(() -> at(leader(topic(principal, topic), partition), principal, call, argument));
-    }
-
-    /** Like the other form, for a caller that has just described the topic. Only a retry describes it again. */
-    public <Q, R> CompletableFuture<R> atLeader(
-            Principal principal, TopicDescription topic, int partition, Call<Q, R> call, Q argument) {
-        AtomicReference<@Nullable TopicDescription> described = new AtomicReference<>(topic);
-        return retry(() -> {
-            TopicDescription known = described.getAndSet(null);
-            return at(
-                    leader(known == null ? topic(principal, topic.name()) : known, partition),
-                    principal,
-                    call,
-                    argument);
-        });
     }
 
     public <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> action) {
