@@ -1052,10 +1052,31 @@ paths:
     post:
       operationId: runJobNow
       tags: [Jobs]
-      summary: End a scheduled job's delay or backoff
+      summary: End a scheduled job's delay, backoff or sleep
       parameters:
         - $ref: "#/components/parameters/key"
         - {$ref: "#/components/parameters/expected_id"}
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/jobs/{job}/signal:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: job, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: signalJob
+      tags: [Jobs]
+      summary: Send a signal to a job
+      description: >-
+        The job keeps the signal until its handler waits for it. Repeating the request succeeds. It fails with CONFLICT if the job is
+        delayed or has ended, has the signal with another value, or has given up waiting for it.
+      parameters:
+        - $ref: "#/components/parameters/key"
+        - {$ref: "#/components/parameters/expected_id"}
+        - $ref: "#/components/parameters/job_format"
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Signal"}}}
       responses:
         "204":
           description: Done
@@ -1130,6 +1151,25 @@ paths:
         "200":
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/SettlementOutcomes"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/steps:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: saveSteps
+      tags: [Workers]
+      summary: Store up to 1,000 steps of leased jobs
+      description: >-
+        Each item succeeds or fails on its own, unless one is invalid, and is safe to repeat. If the stored step is waiting, release
+        the lease. The job then stays scheduled until that step has ended, and its next lease includes the outcome.
+      parameters:
+        - $ref: "#/components/parameters/job_format"
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewSteps"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/SavedSteps"}}}
         default: {$ref: "#/components/responses/Problem"}
   /queues/{queue}/leases/{lease}/extend:
     parameters:
@@ -2763,6 +2803,8 @@ components:
         backoff_ms: {type: array, items: {type: integer, format: int64}, description: "Up to 20 delays, one after each failure, of which the last one repeats. Overrides the queue's backoff."}
         ttl_ms: {type: integer, format: int64, description: "The job is dead if an attempt would start later than this after it became due."}
         replace: {type: boolean, description: Replaces a cancelled job with the same key and id.}
+        debounce_ms: {type: integer, format: int64, description: "Supersedes the job with the same key and type that has not started, and waits this long for a newer one. Requires a key, and excludes delay_ms and run_at_ms."}
+        debounce_max_ms: {type: integer, format: int64, description: "Ends that wait at the latest this long after the first job of the series."}
     NewJobs:
       type: object
       required: [items]
@@ -2833,6 +2875,9 @@ components:
         after_batch: {type: string, description: "The batch that a completion job still waits for. Its due_ms is then the end of the year 9999."}
         dead_letter: {type: string}
         history: {type: array, items: {$ref: "#/components/schemas/Attempt"}}
+        waiting_for: {$ref: "#/components/schemas/Step", description: The step that a scheduled job waits for.}
+        steps: {type: array, items: {$ref: "#/components/schemas/Step"}, description: "In the order in which they were first stored. Absent in lists, and if there are none."}
+        superseded_by: {type: string, description: "For a debounced job that was cancelled, the id of the later job with the same key that runs in its place. That job may have been superseded too."}
         payload: {$ref: "#/components/schemas/Bytes", description: "Absent in lists and once retention has deleted the record, as are the following fields."}
         payload_format: {type: string, enum: [text, json, bytes], description: Absent if the payload is unmarked.}
         tags: {type: array, items: {type: string}}
@@ -2841,6 +2886,60 @@ components:
         max_attempts: {type: integer}
         backoff_ms: {type: array, items: {type: integer, format: int64}}
         ttl_ms: {type: integer, format: int64}
+        debounce_ms: {type: integer, format: int64}
+        debounce_max_ms: {type: integer, format: int64}
+    StepKind:
+      type: string
+      enum: [step, checkpoint, sleep, signal, children]
+      description: "The first value of a step or signal is final, whereas each save replaces that of a checkpoint."
+    Step:
+      type: object
+      description: Its kind and name identify it within its job.
+      required: [kind, name, state, started_ms]
+      properties:
+        kind: {$ref: "#/components/schemas/StepKind"}
+        name: {type: string}
+        state: {type: string, enum: [starting, waiting, completed, timed_out], description: "Children are starting until the handler has enqueued them all. Only the wait for a signal times out."}
+        value: {type: string, description: "Of a completed step, checkpoint or signal. It is stored like a job's result, and is empty if there is none."}
+        value_format: {type: string, enum: [text], description: "The value is text, even if it parses as JSON."}
+        started_ms: {type: integer, format: int64}
+        ended_ms: {type: integer, format: int64}
+        until_ms: {type: integer, format: int64, description: "Approximately when a sleep or the wait for a signal ends, while it is waiting."}
+        batch: {type: string, description: The batch that the children belong to.}
+        batch_result: {$ref: "#/components/schemas/BatchResult", description: "How the children ended, once the step has completed."}
+    NewStep:
+      type: object
+      required: [lease, name]
+      properties:
+        lease: {type: string}
+        kind: {$ref: "#/components/schemas/StepKind", description: The default is step.}
+        name: {type: string, description: 1 to 255 printable characters.}
+        value: {description: "For a step or checkpoint, at most 64 KB. A string is stored as text, unless the header Gq-Job-Format is json. Any other value is stored exactly as written."}
+        duration_ms: {type: integer, format: int64, description: "For a step, how long it ran."}
+        timeout_ms: {type: integer, format: int64, description: "Required for a sleep or signal: how long to wait, at most a year. The first request sets it."}
+        enqueued: {type: boolean, description: "For children: they have all been enqueued into the batch that an earlier request returned."}
+    NewSteps:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/NewStep"}}
+    SavedStep:
+      type: object
+      properties:
+        error: {$ref: "#/components/schemas/Problem", description: "Such as LEASE_LOST or STEP_LIMIT_EXCEEDED. The other fields are then absent."}
+        step: {$ref: "#/components/schemas/Step", description: "As it is stored, which may be from an earlier request or signal."}
+        attempt: {type: integer, description: "The number of the current attempt, which every new step resets to 1."}
+    SavedSteps:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/SavedStep"}, description: In the order of the request.}
+    Signal:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string, description: 1 to 255 printable characters.}
+        value: {description: "At most 64 KB, and true by default. A string is stored as text, unless the header Gq-Job-Format is json. Any other value is stored exactly as written."}
     JobPage:
       type: object
       required: [items, unavailable_partitions]
@@ -2885,6 +2984,7 @@ components:
         batch: {type: string, description: The batch that counts the job.}
         batch_result: {$ref: "#/components/schemas/BatchResult", description: For a completion job.}
         record: {$ref: "#/components/schemas/Record", description: Its value is the job's payload.}
+        steps: {type: array, items: {$ref: "#/components/schemas/Step"}, description: Absent if the job has none.}
     LeaseList:
       type: object
       required: [items]

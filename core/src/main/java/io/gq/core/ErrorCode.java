@@ -112,6 +112,8 @@ public enum ErrorCode {
             1702,
             Kind.FATAL,
             "stop processing the record: it was already settled or" + " may have been redelivered to another worker"),
+    STEP_LIMIT_EXCEEDED(
+            1703, Kind.FATAL, "store large values elsewhere, and use a checkpoint or children for a long loop"),
 
     // 1800: delayed records.
     UNKNOWN_SCHEDULE(1800, Kind.NOT_FOUND, "the record was already delivered or cancelled; see gq schedule list"),

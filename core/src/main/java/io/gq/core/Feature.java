@@ -109,7 +109,9 @@ public enum Feature {
     /** A queue remembers its recent settlements, so that one that is sent again succeeds. */
     REPEATED_SETTLEMENTS(5),
     /** A job's stored result records that it is text, or why it was dropped. */
-    RESULT_KINDS(5);
+    RESULT_KINDS(5),
+    /** The steps and waits of jobs, the copies of their records, and debouncing. */
+    WORKFLOWS(5);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempts attempts started
  * @param worker the worker that holds it, or empty
  * @param dueMs the wall time at which a delayed job is due, otherwise 0
- * @param retryAtMs the approximate wall time at which its retry backoff ends, otherwise 0
+ * @param retryAtMs the approximate wall time at which its retry backoff, debouncing or wait ends, otherwise 0
  * @param history the most recent attempts, oldest first
  * @param letter the dead letter of a dead job, once it has been written
  * @param payload null unless it was requested and retention has not deleted it
@@ -43,7 +43,8 @@ public record Job(
         String afterBatch,
         JobResult.Kind resultKind,
         String droppedReason,
-        List<RecordHeader> headers) {
+        List<RecordHeader> headers,
+        Workflow workflow) {
 
     /**
      * Wall times, or 0 if a time is unknown or has not come.
@@ -62,7 +63,7 @@ public record Job(
     }
 
     public enum State {
-        /** Delayed, or waiting for its next attempt. */
+        /** Delayed, debounced, or waiting for its next attempt or for a step. */
         SCHEDULED,
         PENDING,
         IN_FLIGHT,
@@ -77,6 +78,54 @@ public record Job(
     public Job {
         history = List.copyOf(history);
         headers = List.copyOf(headers);
+    }
+
+    /** Describes a job without steps. */
+    public Job(
+            String id,
+            String key,
+            String type,
+            int priority,
+            int partition,
+            long offset,
+            State state,
+            int attempts,
+            String worker,
+            long dueMs,
+            long retryAtMs,
+            List<Attempt> history,
+            String progress,
+            @Nullable LetterId letter,
+            @Nullable ByteBuffer payload,
+            Times times,
+            String batch,
+            String afterBatch,
+            JobResult.Kind resultKind,
+            String droppedReason,
+            List<RecordHeader> headers) {
+        this(
+                id,
+                key,
+                type,
+                priority,
+                partition,
+                offset,
+                state,
+                attempts,
+                worker,
+                dueMs,
+                retryAtMs,
+                history,
+                progress,
+                letter,
+                payload,
+                times,
+                batch,
+                afterBatch,
+                resultKind,
+                droppedReason,
+                headers,
+                Workflow.NONE);
     }
 
     /** Describes a job without headers, whose result is unmarked. */
@@ -120,7 +169,8 @@ public record Job(
                 afterBatch,
                 JobResult.Kind.UNMARKED,
                 "",
-                List.of());
+                List.of(),
+                Workflow.NONE);
     }
 
     /** Describes a job without times and without a batch. */

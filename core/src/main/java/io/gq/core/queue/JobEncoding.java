@@ -82,6 +82,12 @@ public record JobEncoding(
                 && (key != null || !delay.isZero() || extras.runAtMs().isPresent())) {
             throw new IllegalArgumentException("A completion job can have no key, delay_ms or run_at_ms.");
         }
+        if (extras.debounce() != null && key == null) {
+            throw new IllegalArgumentException("A debounced job needs a key, which names its series.");
+        }
+        if (extras.debounce() != null && (!delay.isZero() || extras.runAtMs().isPresent())) {
+            throw new IllegalArgumentException("A debounced job can have no delay_ms or run_at_ms.");
+        }
         return this;
     }
 

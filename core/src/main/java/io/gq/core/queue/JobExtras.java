@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Debounce;
 import io.gq.core.record.RecordHeader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of a job that most jobs leave out.
@@ -24,6 +26,7 @@ import java.util.stream.Collectors;
  * @param format of the payload
  * @param backoff the delay after each failure, of which the last one repeats; empty for the queue's
  * @param timeToLive how long after its due time an attempt may still start; zero for no limit
+ * @param debounce null unless the job supersedes an earlier one
  */
 public record JobExtras(
         OptionalLong runAtMs,
@@ -32,7 +35,8 @@ public record JobExtras(
         String afterBatch,
         JobFormat format,
         List<Duration> backoff,
-        Duration timeToLive) {
+        Duration timeToLive,
+        @Nullable Debounce debounce) {
 
     public static final JobExtras NONE = new JobExtras(OptionalLong.empty(), Map.of(), "", "");
     public static final int HEADERS_MAX = 100;
@@ -76,21 +80,37 @@ public record JobExtras(
         JobEncoding.check("ttl_ms", timeToLive);
     }
 
+    /** Describes a job that is not debounced. */
+    public JobExtras(
+            OptionalLong runAtMs,
+            Map<String, String> headers,
+            String batch,
+            String afterBatch,
+            JobFormat format,
+            List<Duration> backoff,
+            Duration timeToLive) {
+        this(runAtMs, headers, batch, afterBatch, format, backoff, timeToLive, null);
+    }
+
     /** Describes an unmarked job with the queue's backoff and no expiry. */
     public JobExtras(OptionalLong runAtMs, Map<String, String> headers, String batch, String afterBatch) {
         this(runAtMs, headers, batch, afterBatch, JobFormat.UNMARKED, List.of(), Duration.ZERO);
     }
 
     public JobExtras withFormat(JobFormat other) {
-        return new JobExtras(runAtMs, headers, batch, afterBatch, other, backoff, timeToLive);
+        return new JobExtras(runAtMs, headers, batch, afterBatch, other, backoff, timeToLive, debounce);
     }
 
     public JobExtras withBackoff(List<Duration> delays) {
-        return new JobExtras(runAtMs, headers, batch, afterBatch, format, delays, timeToLive);
+        return new JobExtras(runAtMs, headers, batch, afterBatch, format, delays, timeToLive, debounce);
     }
 
     public JobExtras withTimeToLive(Duration time) {
-        return new JobExtras(runAtMs, headers, batch, afterBatch, format, backoff, time);
+        return new JobExtras(runAtMs, headers, batch, afterBatch, format, backoff, time, debounce);
+    }
+
+    public JobExtras withDebounce(@Nullable Debounce other) {
+        return new JobExtras(runAtMs, headers, batch, afterBatch, format, backoff, timeToLive, other);
     }
 
     /** Returns the headers of a stored job that the application has set. */
@@ -125,6 +145,9 @@ public record JobExtras(
         }
         if (!timeToLive.isZero()) {
             encoded.add(header(BrokerHeaders.TIME_TO_LIVE, Math.max(1, timeToLive.toMillis())));
+        }
+        if (debounce != null) {
+            encoded.addAll(debounce.headers());
         }
         if (!batch.isEmpty()) {
             encoded.add(header(BatchHeaders.MEMBER, batch));

@@ -14,9 +14,23 @@ import java.util.Set;
  * @param token identifies the lease in settlements
  * @param attempts earlier failed attempts
  * @param batches read-only, complete record batches that contain the records and possibly others; several ranges may share one buffer
+ * @param steps those of a job that has any, which is then the range's only record
  */
 public record Leased(
-        int partition, long from, long to, long token, int attempts, Isolation isolation, ByteBuffer batches) {
+        int partition,
+        long from,
+        long to,
+        long token,
+        int attempts,
+        Isolation isolation,
+        ByteBuffer batches,
+        List<JobStep> steps) {
+
+    /** Describes records without steps. */
+    public Leased(
+            int partition, long from, long to, long token, int attempts, Isolation isolation, ByteBuffer batches) {
+        this(partition, from, to, token, attempts, isolation, batches, List.of());
+    }
 
     /** Returns the size of the large batches that the ranges carry, counting each buffer once. */
     public static long largeBytes(List<Leased> ranges) {
