@@ -30,7 +30,7 @@ public final class DryRunMethods {
             Map.entry("Admin", "CreateTopic AlterTopic AddPartitions DeleteTopic TransferLeader BalanceLeaders"),
             Map.entry("Groups", "Commit Delete"),
             Map.entry("Transactions", "Abort AbortInPartition"),
-            Map.entry("Queues", "Create Alter Delete Purge Settle Redrive Discard"),
+            Map.entry("Queues", "Create Alter Delete Purge Settle Signal Redrive Discard"),
             Map.entry("Routes", "Create Alter SetPaused Delete"),
             Map.entry("Schedules", "Put Control Delete Cancel CancelByKey DeliverNow"),
             Map.entry("HalfMessages", "Commit Rollback Recheck"),

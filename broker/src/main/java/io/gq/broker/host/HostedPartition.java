@@ -203,6 +203,11 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         return machine.transactions();
     }
 
+    /** Changes whenever a job starts to wait for its children. Takes no lock. */
+    public long fanOutVersion() {
+        return machine.queues().fanOutVersion();
+    }
+
     /** Returns a copy of the idempotent and transactional producers, by producer id. */
     public Map<Long, ProducerState> producers() {
         return machine.producers().all();

@@ -99,7 +99,7 @@ final class LetterCopier {
         for (DeadLetter dead : page) {
             LetterBatch letter;
             try {
-                letter = encoder.encode(dead);
+                letter = encoder.encode(dead, ledger.recordCopy(dead.offset()));
             } catch (NotLocalException e) {
                 if (next == nextOffset) {
                     throw e;

@@ -21,16 +21,21 @@ final class LetterEncoder {
     private @Nullable DecodedBatch records;
 
     private long baseOffset = -1;
+    private long nextOffset;
 
     LetterEncoder(LetterSource source, PartitionView log) {
         this.source = source;
         this.batches = BatchReader.committed(log);
     }
 
-    /** Returns null if the offset holds no record, or an aborted one, which a letter or its redrive would publish. */
+    /**
+     * Returns null if the offset holds no record, or an aborted one, which a letter or its redrive would publish.
+     *
+     * @param copy the queue's copy of the record, if it has one
+     */
     @Nullable
-    LetterBatch encode(DeadLetter dead) {
-        ByteBuffer batch = batches.at(dead.offset());
+    LetterBatch encode(DeadLetter dead, @Nullable ByteBuffer copy) {
+        ByteBuffer batch = copy != null ? copy : batches.at(dead.offset());
         if (batch == null) {
             return null;
         }
@@ -54,10 +59,12 @@ final class LetterEncoder {
     }
 
     private @Nullable Record find(RecordBatch batch, long offset) {
-        if (batch.baseOffset() != baseOffset) {
+        // The copy of a batch's first record has the same base offset as the batch.
+        if (batch.baseOffset() != baseOffset || batch.nextOffset() != nextOffset) {
             records = null; // frees the previous batch first
             records = decode(batch);
             baseOffset = batch.baseOffset();
+            nextOffset = batch.nextOffset();
         }
         return records == null ? null : records.at(offset);
     }

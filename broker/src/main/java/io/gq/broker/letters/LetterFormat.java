@@ -14,6 +14,7 @@ import io.gq.core.record.BatchLimit;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.CorruptBatchException;
+import io.gq.core.record.Debounce;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
@@ -46,9 +47,14 @@ final class LetterFormat {
     private static final String HISTORY = "gq-dead-history";
     private static final String BATCH = "gq-dead-batch";
 
-    /** A redriven record is due immediately and must not expire again. */
+    /** A redriven record is due immediately and must neither expire again nor supersede a newer job. */
     private static final Set<String> DROPPED_ON_REDRIVE = Set.of(
-            BrokerHeaders.TIME_TO_LIVE, BrokerHeaders.DELIVER_AT, BrokerHeaders.DELIVER_AFTER, BrokerHeaders.REDRIVEN);
+            BrokerHeaders.TIME_TO_LIVE,
+            BrokerHeaders.DELIVER_AT,
+            BrokerHeaders.DELIVER_AFTER,
+            BrokerHeaders.REDRIVEN,
+            Debounce.WAIT,
+            Debounce.MAX);
 
     /** For the cause and the history together. At three bytes per character, this leaves room for the other headers in the 32 KB that the appender reserves. */
     private static final int TEXT_CHARS_MAX = 8_500;

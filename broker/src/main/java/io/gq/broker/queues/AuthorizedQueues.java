@@ -4,11 +4,13 @@ import io.gq.broker.security.Permissions;
 import io.gq.broker.security.ResourceNames;
 import io.gq.core.BrokerException;
 import io.gq.core.queue.BatchTally;
+import io.gq.core.queue.JobSignal;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.StepRequest;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.service.Principal;
@@ -103,6 +105,19 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
             Principal principal, String queue, List<Settlement> settlements) {
         checkRead(principal, queue);
         return service.settle(principal, queue, settlements);
+    }
+
+    @Override
+    public List<CompletableFuture<StepRequest.Saved>> saveSteps(
+            Principal principal, String queue, List<StepRequest> requests) {
+        checkRead(principal, queue);
+        return service.saveSteps(principal, queue, requests);
+    }
+
+    @Override
+    public CompletableFuture<Void> signal(Principal principal, String queue, JobSignal signal) {
+        checkRead(principal, queue);
+        return service.signal(principal, queue, signal);
     }
 
     @Override

@@ -24,13 +24,35 @@ import java.util.stream.IntStream;
 record JobBatchCensus(LeaderTable leaders, QueuePeerClient peers) {
 
     /** Costs no commit and no barrier, and may miss recent jobs. */
-    CompletableFuture<List<BatchTally>> approximate(PlacedQueue queue, List<String> batches) {
+    private CompletableFuture<List<BatchTally>> approximate(PlacedQueue queue, List<String> batches) {
         return gather(queue, batches, false);
     }
 
     /** Includes every job that was acknowledged before the call. The partitions are not read at the same moment. */
     CompletableFuture<List<BatchTally>> exact(PlacedQueue queue, List<String> batches) {
         return gather(queue, batches, true);
+    }
+
+    /**
+     * Returns those of the batches that have ended, by name. A job can add another to its batch just before it ends, in a partition that was
+     * already counted. A batch has therefore ended only if a second count, started after the first has finished, finds the same.
+     */
+    CompletableFuture<Map<String, BatchTally>> ended(PlacedQueue queue, List<String> batches) {
+        return approximate(queue, batches).thenCompose(tallies -> {
+            Map<String, BatchTally> first = byName(batches, tallies);
+            first.values().removeIf(tally -> tally.open() > 0);
+            List<String> candidates = List.copyOf(first.keySet());
+            return exact(queue, candidates).thenApply(again -> {
+                first.entrySet().retainAll(byName(candidates, again).entrySet());
+                return first;
+            });
+        });
+    }
+
+    static Map<String, BatchTally> byName(List<String> batches, List<BatchTally> tallies) {
+        Map<String, BatchTally> byName = new LinkedHashMap<>();
+        IntStream.range(0, batches.size()).forEach(i -> byName.put(batches.get(i), tallies.get(i)));
+        return byName;
     }
 
     private CompletableFuture<List<BatchTally>> gather(PlacedQueue queue, List<String> batches, boolean exact) {

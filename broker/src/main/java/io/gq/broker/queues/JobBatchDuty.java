@@ -17,7 +17,6 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,9 +62,14 @@ final class JobBatchDuty implements LeaderDuty {
 
     @Override
     public void onImage(ClusterImage image) {
-        queue = image.group(replica.id())
+        queue = jobQueue(image, replica, Feature.JOB_BATCHES);
+    }
+
+    /** Returns the job queue of a replica's topic, if it has one and the cluster has the feature. */
+    static @Nullable PlacedQueue jobQueue(ClusterImage image, HostedPartition replica, Feature feature) {
+        return image.group(replica.id())
                 .map(ClusterImage.GroupImage::topic)
-                .filter(topic -> !topic.loading() && image.featureLevel() >= Feature.JOB_BATCHES.level())
+                .filter(topic -> !topic.loading() && image.featureLevel() >= feature.level())
                 .flatMap(topic -> topic.queues().stream()
                         .filter(one -> one.policy().jobs())
                         .findFirst()
@@ -125,21 +129,9 @@ final class JobBatchDuty implements LeaderDuty {
         });
     }
 
-    /**
-     * A job can add another to its batch just before it ends, in a partition that was already counted. A batch has therefore ended only if a
-     * second count, started after the first has finished, finds the same.
-     */
     private CompletableFuture<Void> complete(PlacedQueue placed, NavigableMap<Long, String> waiting) {
-        List<String> batches = waiting.values().stream().distinct().toList();
-        return census.approximate(placed, batches).thenCompose(tallies -> {
-            Map<String, BatchTally> first = byName(batches, tallies);
-            first.values().removeIf(tally -> tally.open() > 0);
-            List<String> candidates = List.copyOf(first.keySet());
-            return census.exact(placed, candidates).thenCompose(again -> {
-                first.entrySet().retainAll(byName(candidates, again).entrySet());
-                return deliver(waiting, first);
-            });
-        });
+        return census.ended(placed, waiting.values().stream().distinct().toList())
+                .thenCompose(ended -> deliver(waiting, ended));
     }
 
     private CompletableFuture<Void> deliver(NavigableMap<Long, String> waiting, Map<String, BatchTally> ended) {
@@ -161,10 +153,8 @@ final class JobBatchDuty implements LeaderDuty {
 
     /** Forgets batches that have had no open job in any partition for the deduplication window, unless a completion job waits for them. */
     private CompletableFuture<Void> sweep(PlacedQueue placed, long nowMs) {
-        JobBatchLedger ledger = queues.serving(placed.queue().id()).stream()
-                .filter(led -> led.replica() == replica)
+        JobBatchLedger ledger = queues.serving(placed.queue().id(), replica)
                 .map(led -> led.leader().batches())
-                .findFirst()
                 .orElse(null);
         if (ledger == null) {
             return CompletableFuture.completedFuture(null);
@@ -179,7 +169,7 @@ final class JobBatchDuty implements LeaderDuty {
         }
         List<String> batches = List.copyOf(expired.keySet());
         return census.exact(placed, batches).thenCompose(tallies -> {
-            byName(batches, tallies).forEach((batch, everywhere) -> {
+            JobBatchCensus.byName(batches, tallies).forEach((batch, everywhere) -> {
                 if (!isExpired(everywhere, beforeMs)) {
                     expired.remove(batch);
                 }
@@ -190,11 +180,5 @@ final class JobBatchDuty implements LeaderDuty {
 
     private static boolean isExpired(BatchTally tally, long beforeMs) {
         return tally.open() == 0 && tally.waiting() == 0 && tally.endedMs() < beforeMs;
-    }
-
-    private static Map<String, BatchTally> byName(List<String> batches, List<BatchTally> tallies) {
-        Map<String, BatchTally> byName = new LinkedHashMap<>();
-        IntStream.range(0, batches.size()).forEach(i -> byName.put(batches.get(i), tallies.get(i)));
-        return byName;
     }
 }

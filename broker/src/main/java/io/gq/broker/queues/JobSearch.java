@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Collects one page of jobs from the local partitions, within a size limit. Reads the disk; used once. */
 final class JobSearch {
@@ -117,7 +118,12 @@ final class JobSearch {
                 job.progress(),
                 job.batch(),
                 job.afterBatch(),
-                job.droppedReason());
+                job.droppedReason(),
+                job.workflow().supersededBy());
+        Stream.concat(
+                        job.workflow().steps().stream(),
+                        Stream.ofNullable(job.workflow().awaited()))
+                .forEach(step -> bytesLeft -= bytes(step.name(), step.value().content()));
         bytesLeft -= job.payload() == null ? 0 : job.payload().remaining();
         for (RecordHeader header : job.headers()) {
             bytesLeft -= bytes(header.key())

@@ -12,11 +12,13 @@ import io.gq.core.Feature;
 import io.gq.core.QueueId;
 import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.Job;
+import io.gq.core.queue.JobSignal;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.StepRequest;
 import io.gq.core.queue.UnmatchedJobs;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
@@ -211,6 +213,24 @@ final class LeaderQueueService implements QueueService {
             principal.requireExpected(image.identity());
         }
         return new SettleCall(queues, image, settlements, false).start();
+    }
+
+    @Override
+    public List<CompletableFuture<StepRequest.Saved>> saveSteps(
+            Principal principal, String queue, List<StepRequest> requests) {
+        QueueChecks.feature(env.images(), Feature.WORKFLOWS, "a step of a job");
+        QueueImage image = queues.require(queue).queue();
+        return StepCalls.save(requests, partition -> queues.serving(image, partition));
+    }
+
+    @Override
+    public CompletableFuture<Void> signal(Principal principal, String queue, JobSignal signal) {
+        QueueChecks.feature(env.images(), Feature.WORKFLOWS, "a signal");
+        LedQueue led = serving(queue, signal.partition());
+        principal.requireExpected(led.queue().identity());
+        env.tenants().checkRoom(led.topic().name());
+        env.room().check(led.topic(), led.partition());
+        return StepCalls.signal(led, signal, env.reads());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.gq.broker.queues;
 
 import io.gq.broker.host.Duties;
+import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.LedPartitions;
 import io.gq.broker.letters.DeadLetters;
 import io.gq.broker.letters.LetterTopic;
@@ -120,6 +121,10 @@ final class LedQueues {
                         .filter(LedQueue::serving)
                         .map(this::shown)
                         .toList();
+    }
+
+    Optional<LedQueue> serving(QueueId queue, HostedPartition replica) {
+        return serving(queue).stream().filter(led -> led.replica() == replica).findFirst();
     }
 
     /** @throws BrokerException NOT_LEADER unless the partition is led here and has opened the queue */

@@ -63,6 +63,8 @@ public final class NodeQueues {
                 state.led());
         JobBatchCensus census = new JobBatchCensus(state.leaders(), cluster.peers());
         var unused = state.led().add("batches", (replica, term) -> new JobBatchDuty(queues, census, outside, replica));
+        var unusedChildren = state.led()
+                .add("children", (replica, term) -> new ChildrenDuty(queues, census, state.clock(), replica));
         QueueMeters.register(runtime.metrics(), queues::depths);
         state.flows().add(() -> QueueFlows.read(state.images().image(), queues));
         real = instance(node, cluster, queues, authorizedTopics);

@@ -5,10 +5,15 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.Tags;
+import io.gq.core.queue.JobSignal;
+import io.gq.core.queue.JobStep;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.StepLimits;
+import io.gq.core.queue.StepRequest;
+import io.gq.core.queue.StepValue;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.service.QueueService;
 import java.time.Duration;
@@ -82,6 +87,37 @@ final class QueueChecks {
                     "result",
                     settlement.text().length() + " characters",
                     "at most " + Settlement.RESULT_MAX + " for more than one record");
+        }
+    }
+
+    static void steps(List<StepRequest> requests) {
+        range("number of steps", requests.size(), 0, QueueService.PAGE_MAX);
+    }
+
+    static void step(StepRequest step) {
+        range("offset", step.offset(), 0, Long.MAX_VALUE - 1);
+        range("time_ms", step.time().toMillis(), 0, StepLimits.WAIT_MAX.toMillis());
+        stepName(step.name());
+        boolean hasValue = step.kind() == JobStep.Kind.STEP || step.kind() == JobStep.Kind.CHECKPOINT;
+        if (!hasValue && !step.value().equals(StepValue.NONE)) {
+            throw new BrokerException(ErrorCode.INVALID_REQUEST, "Only a step or a checkpoint is saved with a value.");
+        }
+        if (step.enqueued() && step.kind() != JobStep.Kind.CHILDREN) {
+            throw new BrokerException(ErrorCode.INVALID_REQUEST, "Only children are saved as enqueued.");
+        }
+        StepLimits.checkValue(step.kind(), step.name(), step.value());
+    }
+
+    static void signal(JobSignal signal) {
+        stepName(signal.name());
+        StepLimits.checkValue(JobStep.Kind.SIGNAL, signal.name(), signal.value());
+    }
+
+    private static void stepName(String name) {
+        try {
+            StepLimits.checkName(name);
+        } catch (IllegalArgumentException e) {
+            throw new BrokerException(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
         }
     }
 

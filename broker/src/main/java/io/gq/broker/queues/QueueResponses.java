@@ -111,6 +111,7 @@ final class QueueResponses {
                     .setAttempts(leased.attempts())
                     .setIsolation(isolation(leased))
                     .setLeaseMs(lease.duration().toMillis());
+            leased.steps().forEach(step -> one.addSteps(StepMessages.step(step)));
             Integer before = sent.putIfAbsent(leased.batches(), response.getRecordsCount() + 1);
             response.addRecords(
                     before == null
@@ -192,7 +193,10 @@ final class QueueResponses {
                 .setBatch(job.batch())
                 .setAfterBatch(job.afterBatch())
                 .setTextResult(job.resultKind() == JobResult.Kind.TEXT)
-                .setDroppedReason(job.droppedReason());
+                .setDroppedReason(job.droppedReason())
+                .setSupersededBy(job.workflow().supersededBy());
+        job.workflow().steps().forEach(step -> info.addSteps(StepMessages.step(step)));
+        Optional.ofNullable(job.workflow().awaited()).map(StepMessages::step).ifPresent(info::setAwaited);
         job.headers().forEach(header -> info.addHeaders(header(header)));
         for (Attempt attempt : job.history()) {
             info.addHistory(JobAttempt.newBuilder()

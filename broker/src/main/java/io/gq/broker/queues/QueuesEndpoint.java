@@ -36,8 +36,12 @@ import io.gq.proto.v1.QueueWorkersResponse;
 import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.ResolveDeadLettersRequest;
 import io.gq.proto.v1.ResolveDeadLettersResponse;
+import io.gq.proto.v1.SaveStepsRequest;
+import io.gq.proto.v1.SaveStepsResponse;
 import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.SettleResponse;
+import io.gq.proto.v1.SignalRequest;
+import io.gq.proto.v1.SignalResponse;
 import io.gq.proto.v1.WorkRequest;
 import io.gq.proto.v1.WorkResponse;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -121,6 +125,22 @@ final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
                 caller -> queues.settle(
                         caller, request.getQueue(), QueueRequests.settlements(request.getSettlementsList())),
                 QueueResponses::settled);
+    }
+
+    @Override
+    public void saveSteps(SaveStepsRequest request, StreamObserver<SaveStepsResponse> out) {
+        Answers.respond(
+                out,
+                caller -> StepMessages.saved(
+                        queues.saveSteps(caller, request.getQueue(), StepMessages.requests(request))));
+    }
+
+    @Override
+    public void signal(SignalRequest request, StreamObserver<SignalResponse> out) {
+        Answers.respond(
+                out,
+                caller -> queues.signal(caller, request.getQueue(), StepMessages.signal(request)),
+                stored -> SignalResponse.getDefaultInstance());
     }
 
     @Override

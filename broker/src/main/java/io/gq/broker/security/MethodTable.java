@@ -111,6 +111,8 @@ public final class MethodTable {
             "gq.v1.Queues/List",
             "gq.v1.Queues/Lease",
             "gq.v1.Queues/Settle",
+            "gq.v1.Queues/SaveSteps",
+            "gq.v1.Queues/Signal",
             "gq.v1.Queues/Work",
             "gq.v1.Queues/Depth",
             "gq.v1.Queues/Jobs",

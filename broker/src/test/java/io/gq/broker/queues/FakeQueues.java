@@ -5,12 +5,14 @@ import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.Job;
+import io.gq.core.queue.JobSignal;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.StepRequest;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.WorkStream;
@@ -104,6 +106,17 @@ final class FakeQueues implements QueueService {
     @Override
     public CompletableFuture<List<@Nullable String>> otherTypes(
             Principal principal, String queue, int partition, List<KnownJob> jobs) {
+        return unknown(queue);
+    }
+
+    @Override
+    public List<CompletableFuture<StepRequest.Saved>> saveSteps(
+            Principal principal, String queue, List<StepRequest> requests) {
+        return List.of(unknown(queue));
+    }
+
+    @Override
+    public CompletableFuture<Void> signal(Principal principal, String queue, JobSignal signal) {
         return unknown(queue);
     }
 

@@ -2,12 +2,15 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.gq.console.http.Failures;
 import io.gq.core.QueueId;
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.JobFormat;
 import io.gq.core.queue.JobOptions;
 import io.gq.core.queue.JobResult;
+import io.gq.core.queue.JobStep;
+import io.gq.core.record.Debounce;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +50,12 @@ record JobView(
         @Nullable Long timeoutMs,
         @Nullable Integer maxAttempts,
         @Nullable List<Long> backoffMs,
-        @Nullable Long ttlMs) {
+        @Nullable Long ttlMs,
+        @Nullable Long debounceMs,
+        @Nullable Long debounceMaxMs,
+        @Nullable StepView waitingFor,
+        @Nullable List<StepView> steps,
+        @Nullable String supersededBy) {
 
     static JobView of(QueueId queue, Job job, int bytesMax) {
         List<Attempt> history = job.history();
@@ -55,6 +63,8 @@ record JobView(
         boolean completed = job.state() == Job.State.COMPLETED;
         boolean dropped = job.resultKind() == JobResult.Kind.DROPPED;
         JobOptions options = JobOptions.of(job.headers());
+        Debounce debounce = options.debounce();
+        JobStep awaited = job.workflow().awaited();
         return new JobView(
                 job.id(),
                 queue.toString(),
@@ -91,7 +101,14 @@ record JobView(
                 options.backoff().isEmpty()
                         ? null
                         : options.backoff().stream().map(Duration::toMillis).toList(),
-                Texts.timeOrNull(options.timeToLive().toMillis()));
+                Texts.timeOrNull(options.timeToLive().toMillis()),
+                debounce == null ? null : debounce.waitMs(),
+                debounce == null || debounce.maxMs().isEmpty()
+                        ? null
+                        : debounce.maxMs().getAsLong(),
+                awaited == null ? null : StepView.of(awaited),
+                StepView.of(job.workflow().steps()),
+                Texts.orNull(job.workflow().supersededBy()));
     }
 
     private static List<Attempt> withNotice(List<Attempt> history, String droppedReason) {
@@ -107,6 +124,21 @@ record JobView(
 
     boolean in(Job.State expected) {
         return state.equals(Texts.label(expected));
+    }
+
+    /** Whether it is scheduled, and waits only for time to pass. */
+    boolean mayRunNow() {
+        return in(Job.State.SCHEDULED)
+                && afterBatch == null
+                && (waitingFor == null || waitingFor.is(JobStep.Kind.SLEEP));
+    }
+
+    /** Returns the end of a sentence about the job's state. */
+    String describeState() {
+        if (waitingFor != null) {
+            return "waits for " + waitingFor.kind() + " " + Failures.quote(waitingFor.name());
+        }
+        return afterBatch == null ? "is " + state : "waits for batch " + Failures.quote(afterBatch);
     }
 
     boolean active() {

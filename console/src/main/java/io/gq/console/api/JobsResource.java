@@ -11,11 +11,15 @@ import io.gq.console.cluster.Cluster;
 import io.gq.console.cluster.Deadline;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
+import io.gq.console.http.Payload;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.queue.Job;
+import io.gq.core.queue.JobSignal;
+import io.gq.core.queue.StepValue;
 import io.gq.core.record.Murmur2;
 import io.gq.core.service.Identity;
 import io.gq.core.service.QueueService.Queue;
@@ -23,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Lists jobs, and finds, awaits and changes single ones. */
 final class JobsResource {
@@ -30,11 +35,16 @@ final class JobsResource {
     private static final long POLL_FIRST_MS = 20;
     private static final long POLL_MAX_MS = 500;
 
-    private final Cluster cluster;
+    private record NewSignal(
+            @Nullable String name, @Nullable Payload value) {}
 
+    private record SendSignal(String queue, JobSignal signal) {}
+
+    private final Cluster cluster;
     private final QueueChanges changes;
     private final Call<QueueScan, QueueScan.Step<JobView>> scan;
     private final Call<QueueScan, QueueScan.Step<JobView>> scanNewest;
+    private final Call<SendSignal, Void> signal;
 
     JobsResource(Cluster cluster, QueueChanges changes) {
         this.cluster = cluster;
@@ -43,6 +53,11 @@ final class JobsResource {
         scan = cluster.defineRead("jobs.scan", QueueScan.class, new TypeReference<>() {}, new LocalJobs(cluster)::scan);
         scanNewest = cluster.defineRead(
                 "jobs.scan-newest", QueueScan.class, new TypeReference<>() {}, new LocalJobs(cluster)::scanNewest);
+        signal = cluster.defineWrite(
+                "jobs.signal",
+                SendSignal.class,
+                new TypeReference<>() {},
+                (principal, request) -> cluster.local().queues().signal(principal, request.queue(), request.signal()));
     }
 
     void register(Routes routes) {
@@ -67,6 +82,7 @@ final class JobsResource {
                 request -> change(request, Action.RUN_NOW),
                 "key",
                 Request.EXPECTED_ID);
+        routes.change("POST", "/queues/{queue}/jobs/{job}/signal", this::signal, "key", Request.EXPECTED_ID);
     }
 
     private CompletableFuture<?> list(Request request) {
@@ -157,18 +173,38 @@ final class JobsResource {
         return found.get(0);
     }
 
-    private CompletableFuture<?> change(Request request, Action action) {
-        request.requireNoBody();
+    private Queue expectedQueue(Request request) {
         Queue queue = cluster.queue(request.principal(), request.path("queue"));
         request.expecting(Identity.Kind.QUEUE, queue.name())
                 .requireExpected(Identity.Kind.QUEUE.of(queue.name(), queue.id()));
+        return queue;
+    }
+
+    private CompletableFuture<?> signal(Request request) {
+        cluster.require(Feature.WORKFLOWS, "A signal");
+        NewSignal body = request.body(NewSignal.class);
+        String name = Inputs.required("name", body.name());
+        StepValue value =
+                body.value() == null ? StepValue.TRUE : StepsResource.stored(body.value(), StringFormat.of(request));
+        Queue queue = expectedQueue(request);
+        return find(request, queue)
+                .thenCompose(job -> cluster.atLeader(
+                        request.principal(),
+                        queue.topic(),
+                        job.partition(),
+                        signal,
+                        new SendSignal(
+                                queue.name(),
+                                new JobSignal(
+                                        job.partition(), job.id(), request.query("key", job.key()), name, value))));
+    }
+
+    private CompletableFuture<?> change(Request request, Action action) {
+        request.requireNoBody();
+        Queue queue = expectedQueue(request);
         return cluster.retry(() -> find(request, queue).thenCompose(job -> {
             if (!action.appliesTo(job)) {
-                throw Failures.conflict("Job " + Failures.quote(job.id())
-                        + (job.afterBatch() == null
-                                ? " is " + job.state()
-                                : " waits for batch " + Failures.quote(job.afterBatch()))
-                        + ".");
+                throw Failures.conflict("Job " + Failures.quote(job.id()) + " " + job.describeState() + ".");
             }
             QueueFilter filter = job.deadLetter() != null && action.onLetters()
                     ? QueueFilter.letters(List.of(job.deadLetter()))

@@ -78,7 +78,7 @@ final class LeaseDecoder {
             } else {
                 Item item = item(range, record);
                 items.add(item);
-                length += item.record().length();
+                length += item.record().length() + StepView.length(range.steps());
             }
             return true;
         });
@@ -96,6 +96,7 @@ final class LeaseDecoder {
                 timeoutMs > 0 ? timeoutMs : null,
                 Texts.orNull(BatchHeaders.member(record.headers())),
                 BatchResult.in(record.headers()).orElse(null),
-                RecordView.of(range.partition(), record, recordBytesMax));
+                RecordView.of(range.partition(), record, recordBytesMax),
+                StepView.of(range.steps()));
     }
 }

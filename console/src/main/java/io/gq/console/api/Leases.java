@@ -30,6 +30,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +58,8 @@ final class Leases {
             @Nullable Long timeoutMs,
             @Nullable String batch,
             @Nullable BatchResult batchResult,
-            RecordView record) {}
+            RecordView record,
+            @Nullable List<StepView> steps) {}
 
     private record Settle(
             String queue,
@@ -156,35 +161,53 @@ final class Leases {
 
     /** Returns an outcome for each report, in order. The partitions succeed or fail separately. */
     CompletableFuture<List<Outcome>> settleAll(Principal principal, QueueService.Queue queue, List<Report> reports) {
-        Outcome[] outcomes = new Outcome[reports.size()];
+        return byPartition(
+                queue,
+                reports,
+                Report::lease,
+                (partition, part) -> cluster.atLeader(
+                        principal, queue.topic(), partition, settleAll, new SettleAll(queue.name(), part)),
+                Outcome::new);
+    }
+
+    /** Makes one call for the items of each partition, and returns an outcome for each item, in order. */
+    static <T, R> CompletableFuture<List<R>> byPartition(
+            QueueService.Queue queue,
+            List<T> items,
+            Function<T, LeaseId> leaseOf,
+            BiFunction<Integer, List<T>, CompletableFuture<List<R>>> call,
+            Function<Problem, R> failed) {
+        AtomicReferenceArray<R> outcomes = new AtomicReferenceArray<>(items.size());
         Map<Integer, List<Integer>> byPartition = new TreeMap<>();
-        for (int i = 0; i < outcomes.length; i++) {
-            LeaseId lease = reports.get(i).lease();
+        for (int i = 0; i < items.size(); i++) {
+            LeaseId lease = leaseOf.apply(items.get(i));
             if (lease.queue() == LeaseId.hash(queue)) {
                 byPartition
                         .computeIfAbsent(lease.partition(), partition -> new ArrayList<>())
                         .add(i);
             } else {
-                outcomes[i] = new Outcome(Problem.of(otherQueue()));
+                outcomes.set(i, failed.apply(Problem.of(otherQueue())));
             }
         }
         return Async.map(List.copyOf(byPartition.entrySet()), part -> {
                     List<Integer> indexes = part.getValue();
-                    var call = new SettleAll(
-                            queue.name(), indexes.stream().map(reports::get).toList());
-                    return cluster.atLeader(principal, queue.topic(), part.getKey(), settleAll, call)
+                    return call.apply(
+                                    part.getKey(),
+                                    indexes.stream().map(items::get).toList())
                             .handle((results, failure) -> {
                                 if (failure != null && Failures.cause(failure).code() == ErrorCode.UNAUTHORIZED) {
                                     throw Failures.cause(failure);
                                 }
                                 for (int i = 0; i < indexes.size(); i++) {
-                                    outcomes[indexes.get(i)] =
-                                            failure == null ? results.get(i) : new Outcome(Problem.of(failure));
+                                    outcomes.set(
+                                            indexes.get(i),
+                                            failure == null ? results.get(i) : failed.apply(Problem.of(failure)));
                                 }
                                 return part;
                             });
                 })
-                .thenApply(done -> List.of(outcomes));
+                .thenApply(done ->
+                        IntStream.range(0, items.size()).mapToObj(outcomes::get).toList());
     }
 
     private static BrokerException otherQueue() {

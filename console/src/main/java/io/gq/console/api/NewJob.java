@@ -12,6 +12,7 @@ import io.gq.core.queue.JobExtras;
 import io.gq.core.queue.JobFormat;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Debounce;
 import io.gq.core.service.QueueService;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -39,7 +40,9 @@ record NewJob(
         @Nullable Map<String, String> headers,
         @Nullable String batch,
         @Nullable List<Long> backoffMs,
-        long ttlMs) {
+        long ttlMs,
+        @Nullable Long debounceMs,
+        @Nullable Long debounceMaxMs) {
 
     /** @param strings the format of a payload that is a JSON string */
     RecordDraft draft(Cluster cluster, QueueService.Queue queue, String jobId, JobFormat strings) {
@@ -77,7 +80,8 @@ record NewJob(
                 backoffMs == null
                         ? List.of()
                         : backoffMs.stream().map(Duration::ofMillis).toList(),
-                Duration.ofMillis(ttlMs)));
+                Duration.ofMillis(ttlMs),
+                debounce(cluster)));
         if (extras.usesBatches()) {
             cluster.require(Feature.JOB_BATCHES, "A batch of jobs");
         }
@@ -103,6 +107,15 @@ record NewJob(
                 job.recordKey(),
                 value,
                 Inputs.parsed(() -> job.validated("max_attempts").headers()));
+    }
+
+    private @Nullable Debounce debounce(Cluster cluster) {
+        if (debounceMs == null) {
+            Inputs.check(debounceMaxMs == null, "The field debounce_max_ms requires debounce_ms.");
+            return null;
+        }
+        cluster.require(Feature.WORKFLOWS, "Debouncing");
+        return new Debounce(debounceMs, debounceMaxMs == null ? OptionalLong.empty() : OptionalLong.of(debounceMaxMs));
     }
 
     private JobFormat format(JobFormat strings) {

@@ -47,7 +47,7 @@ final class QueueChanges {
             return switch (this) {
                 case REDRIVE, DISCARD -> job.in(Job.State.DEAD) || job.in(Job.State.ENDED);
                 case CANCEL, PURGE -> job.active();
-                case RUN_NOW -> job.in(Job.State.SCHEDULED) && job.afterBatch() == null;
+                case RUN_NOW -> job.mayRunNow();
             };
         }
     }

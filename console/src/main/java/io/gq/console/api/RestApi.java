@@ -45,6 +45,7 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
 
         // Routes are matched in order, so those of workers and producers come first.
         new LeasesResource(cluster, new Leases(cluster)).register(routes);
+        new StepsResource(cluster).register(routes);
         BulkWriter bulk = new BulkWriter(cluster);
         EnqueueResource enqueue = new EnqueueResource(cluster, writer, bulk, new TypeConflicts(cluster));
         enqueue.register(routes);

@@ -47,11 +47,11 @@ public record Debounce(long waitMs, OptionalLong maxMs) {
     }
 
     /**
-     * Checks the headers of a record that is being produced, and returns whether it is debounced.
+     * Checks the headers of a record that is being produced.
      *
      * @throws IllegalArgumentException naming the header, its value and the expectation
      */
-    public static boolean check(Record record, BrokerHeaders options) {
+    public static void check(Record record, BrokerHeaders options) {
         Optional<Debounce> debounce = parse(record.headers());
         if (debounce.isPresent() && (options.id().isEmpty() || record.key() == null || options.delayed())) {
             throw BrokerHeaders.refused(
@@ -59,7 +59,6 @@ public record Debounce(long waitMs, OptionalLong maxMs) {
                     Long.toString(debounce.get().waitMs()),
                     "a job with an id and a key that is neither delayed nor recurring");
         }
-        return debounce.isPresent();
     }
 
     private static Optional<Debounce> parse(List<RecordHeader> headers) {

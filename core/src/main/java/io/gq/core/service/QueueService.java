@@ -5,12 +5,14 @@ import io.gq.core.QueueId;
 import io.gq.core.TopicId;
 import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.Job;
+import io.gq.core.queue.JobSignal;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.StepRequest;
 import io.gq.core.queue.UnmatchedJobs;
 import java.time.Duration;
 import java.util.List;
@@ -92,6 +94,19 @@ public interface QueueService {
     /** @return for each settlement null on success, or its failure, such as LEASE_LOST or NOT_LEADER. A recent one that is repeated succeeds */
     CompletableFuture<List<@Nullable BrokerException>> settle(
             Principal principal, String queue, List<Settlement> settlements);
+
+    /**
+     * Stores steps of leased jobs. Needs feature level 5, and is safe to repeat.
+     *
+     * @return a result for each request, which may fail with LEASE_LOST, STEP_LIMIT_EXCEEDED or NOT_LEADER
+     */
+    List<CompletableFuture<StepRequest.Saved>> saveSteps(Principal principal, String queue, List<StepRequest> requests);
+
+    /**
+     * Stores a signal for a job, and resumes the job if it waits for it. Needs feature level 5, and is safe to repeat. Fails with
+     * UNKNOWN_RESOURCE if the partition has no such job, and with CONFLICT if the job cannot receive the signal.
+     */
+    CompletableFuture<Void> signal(Principal principal, String queue, JobSignal signal);
 
     CompletableFuture<List<QueueDepth>> depth(Principal principal, String queue);
 

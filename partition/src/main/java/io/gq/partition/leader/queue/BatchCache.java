@@ -29,7 +29,9 @@ final class BatchCache {
     private static final int EARLIER_BYTES_MAX = 2 << 20;
     private static final int DECODED_OVERHEAD_BYTES = 256;
 
+    private final QueueContext queue;
     private final PartitionView log;
+    private final long copiedTo;
     private final boolean uncommitted;
     private final @Nullable Tail tail;
     private final NavigableMap<Long, ByteBuffer> byBaseOffset = new TreeMap<>();
@@ -40,29 +42,27 @@ final class BatchCache {
     private long bytesRead;
     private long clearedAt;
 
-    /** Small batches that the current task has decoded, by base offset. A task checks a run of batches first, and then reads their records. */
+    /** Small batches that the current task has decoded, by {@link #identity}. A task checks a run of batches first, and then reads their records. */
     private final Map<Long, DecodedBatch> earlier = new HashMap<>();
 
     private int earlierBytes;
     /** Only one large batch is kept decoded, because a compressed one can expand to many megabytes. */
     private @Nullable DecodedBatch decoded;
 
-    private long decodedBase = -1;
-    /** Why the batch at {@link #decodedBase} cannot be decoded, if it cannot. */
+    private long decodedId = -1;
+    /** Why the batch at {@link #decodedId} cannot be decoded, if it cannot. */
     private @Nullable CorruptBatchException failure;
 
     private long discardedBytes;
-
-    BatchCache(PartitionView log) {
-        this(log, false, null);
-    }
 
     /**
      * @param uncommitted whether it returns the records of open and aborted transactions
      * @param tail the records that the same entry appends
      */
-    BatchCache(PartitionView log, boolean uncommitted, @Nullable Tail tail) {
-        this.log = log;
+    BatchCache(QueueContext queue, boolean uncommitted, @Nullable Tail tail) {
+        this.queue = queue;
+        this.log = queue.machine();
+        this.copiedTo = queue.read(view -> view.head().copiedTo()).orElse(0L);
         this.uncommitted = uncommitted;
         this.tail = tail;
     }
@@ -114,10 +114,7 @@ final class BatchCache {
         }
         skipTo(offset);
         if (!chunk.hasRemaining() || header(chunk).baseOffset() > offset) {
-            if (bytesRead - clearedAt > CACHED_BYTES_MAX) {
-                byBaseOffset.clear();
-                clearedAt = bytesRead;
-            }
+            evictIfFull();
             chunk = offset < log.logStartOffset()
                     ? ByteBuffer.allocate(0)
                     : (uncommitted ? log.read(offset, bytesMax) : log.readCommitted(offset, bytesMax))
@@ -128,20 +125,33 @@ final class BatchCache {
         return chunk.duplicate();
     }
 
+    private void evictIfFull() {
+        if (bytesRead - clearedAt > CACHED_BYTES_MAX) {
+            byBaseOffset.clear();
+            clearedAt = bytesRead;
+        }
+    }
+
     private void skipTo(long offset) {
         while (chunk.hasRemaining() && header(chunk).nextOffset() <= offset) {
             chunk.position(chunk.position() + header(chunk).sizeInBytes());
         }
     }
 
-    /** Returns the batch that holds the offset; null if the log cannot serve it now. */
+    /** Returns the batch that holds the offset, or the queue's copy of that record; null if the log cannot serve it now. */
     @Nullable
     ByteBuffer batch(long offset) {
         Map.Entry<Long, ByteBuffer> cached = byBaseOffset.floorEntry(offset);
         if (cached != null && header(cached.getValue()).nextOffset() > offset) {
             return cached.getValue();
         }
-        ByteBuffer bytes = from(offset, READ_AHEAD_BYTES);
+        ByteBuffer copy =
+                offset < copiedTo ? queue.read(view -> view.recordCopy(offset)).orElse(null) : null;
+        if (copy != null) {
+            bytesRead += copy.remaining();
+            evictIfFull();
+        }
+        ByteBuffer bytes = copy != null ? copy : from(offset, READ_AHEAD_BYTES);
         if (!bytes.hasRemaining()) {
             return null;
         }
@@ -176,13 +186,13 @@ final class BatchCache {
         if (!hasRecords(batch)) {
             return null;
         }
-        DecodedBatch known = earlier.get(batch.baseOffset());
+        DecodedBatch known = earlier.get(identity(batch));
         if (known != null) {
             return known;
         }
-        if (batch.baseOffset() != decodedBase) {
+        if (identity(batch) != decodedId) {
             if (decoded != null && earlierBytes + decoded.bytes() <= EARLIER_BYTES_MAX) {
-                earlier.put(decodedBase, decoded);
+                earlier.put(decodedId, decoded);
                 earlierBytes += decoded.bytes() + DECODED_OVERHEAD_BYTES;
             }
             discard();
@@ -192,9 +202,14 @@ final class BatchCache {
                 batch.validate(Integer.MAX_VALUE); // a corrupt copy is not the producer's fault, and is repaired
                 failure = e;
             }
-            decodedBase = batch.baseOffset();
+            decodedId = identity(batch);
         }
         return decoded;
+    }
+
+    /** The copy of a batch's first record has the same base offset as the batch. */
+    private static long identity(RecordBatch batch) {
+        return 2 * batch.baseOffset() + (batch.lastOffsetDelta() == 0 ? 0 : 1);
     }
 
     private void discard() {
@@ -202,7 +217,7 @@ final class BatchCache {
         discardedBytes += decoded != null ? decoded.bytes() : failure != null ? DecodeGate.LARGE_BYTES : 0;
         decoded = null;
         failure = null;
-        decodedBase = -1;
+        decodedId = -1;
     }
 
     RecordOptions options(long offset, Mark mark) {

@@ -51,6 +51,9 @@ final class EntryDraft {
     /** The wall time that the brokers agree on, if they do. */
     final OptionalLong wallMs;
 
+    /** The leader's own wall time minus the log time. */
+    final long logOriginMs;
+
     /** How many more records the queue's limits allow this entry to lease. */
     long permits;
 
@@ -75,6 +78,9 @@ final class EntryDraft {
     /** Whether the entry holds a worker's settlement, which may be sent again. */
     boolean settles;
 
+    /** Whether the entry may resume a job, which it then also leases to a waiting worker. */
+    boolean resumes;
+
     /** All leases of an entry share its token, so a record that it leased and released again must wait for the next entry. */
     private boolean releasedOwnLease;
 
@@ -82,17 +88,19 @@ final class EntryDraft {
     EntryDraft(
             QueueContext queue,
             long nowMs,
+            long logOriginMs,
             OptionalLong wallMs,
             RandomGenerator random,
             long permits,
             @Nullable Tail tail) {
         this.queue = queue;
         this.layout = queue.layout();
-        this.log = new BatchCache(queue.machine(), queue.uncommitted(), tail);
+        this.log = new BatchCache(queue, queue.uncommitted(), tail);
         this.charge = queue.largeBatches().newCharge();
         this.endOffset = tail == null ? queue.endOffset() : tail.endOffset();
         this.bytes = tail == null ? 0 : tail.commandBytes();
         this.nowMs = nowMs;
+        this.logOriginMs = logOriginMs;
         this.wallMs = wallMs;
         this.random = random;
         this.permits = permits;

@@ -50,6 +50,7 @@ final class EntryPipeline {
     private final Function<@Nullable Tail, EntryDraft> drafts;
     private final BiConsumer<EntryDraft, QueueResult> onApplied;
     private final Runnable onResponded;
+    private final WaitingWorkers workers;
     private final Deque<Submitted<?>> waiting = new ArrayDeque<>(); // guarded by this
     private int needOwnEntry; // guarded by this
     private int needNextEntry; // guarded by this
@@ -69,11 +70,13 @@ final class EntryPipeline {
     EntryPipeline(
             LeaderContext leader,
             QueueLeader.Outside outside,
+            WaitingWorkers workers,
             Function<@Nullable Tail, EntryDraft> drafts,
             BiConsumer<EntryDraft, QueueResult> onApplied,
             Runnable onResponded) {
         this.leader = leader;
         this.outside = outside;
+        this.workers = workers;
         this.drafts = drafts;
         this.onApplied = onApplied;
         this.onResponded = onResponded;
@@ -122,9 +125,10 @@ final class EntryPipeline {
         resume();
     }
 
-    /** Drafts the waiting tasks, and leases for as many of the workers as there are records, into an entry of the appender. */
+    /** Drafts the waiting tasks, and leases for as many waiting workers as there are records, into an entry of the appender. */
     @Nullable
-    Attachment attach(Tail tail, List<Credit> workers) {
+    Attachment attach(Tail tail) {
+        List<Credit> credits = workers.inTurn();
         int tasks;
         synchronized (this) {
             if (closed || needOwnEntry > 0 || outside.pauseGate().isPaused()) {
@@ -132,22 +136,14 @@ final class EntryPipeline {
             }
             appending = true;
             tasks = Math.min(TASKS_MAX, waiting.size());
-            if (busy || (tasks == 0 && workers.isEmpty())) {
+            if (busy || (tasks == 0 && credits.isEmpty())) {
                 return behindAppend();
             }
             busy = true;
         }
         EntryDraft draft = drafts.apply(tail);
         List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> responders = draftWaiting(draft, tasks);
-        for (Credit worker : workers) {
-            if (!mayLease(draft)) {
-                break;
-            }
-            CreditTask task = new CreditTask(worker);
-            CompletableFuture<List<Leased>> response = new CompletableFuture<>();
-            var unused = response.whenComplete(task::completed);
-            draft(new Submitted<>(task, Need.NEXT_ENTRY, response), draft, responders);
-        }
+        draftLeases(draft, credits, responders);
         draft.finish();
         if (responders.isEmpty()) {
             draft.charge.close();
@@ -175,6 +171,21 @@ final class EntryPipeline {
                 draft.charge.close();
             }
         });
+    }
+
+    private void draftLeases(
+            EntryDraft draft,
+            List<Credit> credits,
+            List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> responders) {
+        for (Credit worker : credits) {
+            if (!mayLease(draft)) {
+                break;
+            }
+            CreditTask task = new CreditTask(worker);
+            CompletableFuture<List<Leased>> response = new CompletableFuture<>();
+            var unused = response.whenComplete(task::completed);
+            draft(new Submitted<>(task, Need.NEXT_ENTRY, response), draft, responders);
+        }
     }
 
     private static boolean mayLease(EntryDraft draft) {
@@ -270,6 +281,9 @@ final class EntryPipeline {
             });
         }
         List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> responders = draftWaiting(draft, tasks);
+        if (draft.resumes && !queue.policy().limits().any()) {
+            draftLeases(draft, workers.inTurn(), responders);
+        }
         draft.finish();
         if (responders.isEmpty()) {
             draft.charge.close(); // a task can fail after it has charged

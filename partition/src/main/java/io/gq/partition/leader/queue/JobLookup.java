@@ -1,8 +1,13 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.JobResult;
+import io.gq.core.queue.JobSignal;
+import io.gq.core.queue.JobStep;
+import io.gq.core.queue.Workflow;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.DelayedRecords;
@@ -26,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +60,15 @@ public final class JobLookup {
             Job.State state,
             Delivery delivery,
             @Nullable Lease lease,
-            List<Attempt> history) {
+            List<Attempt> history,
+            Workflow workflow) {
 
         static Found withoutRow(long offset, Job.State state) {
-            return new Found(offset, state, Delivery.of(State.READY, Mark.NONE), null, List.of());
+            return new Found(offset, state, Delivery.of(State.READY, Mark.NONE), null, List.of(), Workflow.NONE);
+        }
+
+        Found with(Workflow other) {
+            return new Found(offset, state, delivery, lease, history, other);
         }
     }
 
@@ -65,7 +76,7 @@ public final class JobLookup {
         this.queue = queue;
         this.machine = queue.machine();
         this.delayed = new WaitingRecords(machine, machine.delays());
-        this.log = new BatchCache(machine);
+        this.log = new BatchCache(queue, false, null);
         this.nowMs = nowMs;
         this.wallMs = wallMs;
     }
@@ -81,6 +92,26 @@ public final class JobLookup {
                 .map(Job::type)
                 .filter(known -> !known.equals(Mark.shortened(type)))
                 .findFirst();
+    }
+
+    /**
+     * Returns the offset of the job to send a signal to; empty if it has that signal already.
+     *
+     * @throws BrokerException if there is no such job, or it cannot take the signal
+     */
+    public OptionalLong signalTarget(JobSignal signal) {
+        // A job's status shows only the start of a long key, and either form must find the job.
+        Job job = find(signal.id(), signal.key(), false).stream()
+                .findFirst()
+                .or(() -> find(signal.id(), null, false).stream()
+                        .filter(one -> one.key().equals(signal.key()))
+                        .findFirst())
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.UNKNOWN_RESOURCE, "Job '" + Mark.shortened(signal.id()) + "' does not exist."));
+        return queue.read(view -> SignalCheck.isNew(view, job, signal, wallMs - nowMs))
+                        .orElse(true)
+                ? OptionalLong.of(job.offset())
+                : OptionalLong.empty();
     }
 
     private List<Job> findById(String id, @Nullable String key, boolean payload) {
@@ -117,17 +148,20 @@ public final class JobLookup {
         Found found = queue.read(view -> {
                     Delivery delivery = view.delivery(offset, State.ALL);
                     if (delivery != null) {
-                        return found(view, offset, delivery);
+                        return found(view, offset, delivery, payload);
                     }
                     boolean inWindow = !machine.upgraded()
                             || holder.timeMs() >= wallMs - machine.config().deduplicationMs();
                     Job.State state =
                             view.inBacklog(offset) ? Job.State.PENDING : inWindow ? view.level2Outcome(offset) : null;
-                    return state == null ? null : Found.withoutRow(offset, state);
+                    return state == null
+                            ? null
+                            : Found.withoutRow(offset, state)
+                                    .with(WorkflowLookup.of(view, offset, null, List.of(), payload, wallMs - nowMs));
                 })
                 .orElse(null);
         if (found != null && found.delivery().mark().isJob()) {
-            return job(found, payload ? log.record(offset) : null, 0, payload);
+            return payload ? job(withNewestSuccessor(found), log.record(offset), 0, true) : job(found, null, 0, false);
         }
         // A waiting record is always local, although the batch that it arrived in may be evicted.
         Record record = found == null || offset < machine.localStartOffset() ? null : log.record(offset);
@@ -143,6 +177,16 @@ public final class JobLookup {
             return cancelledAtLevel2(offset, payload);
         }
         return isSkipped(offset) ? null : job(found, record, 0, payload);
+    }
+
+    private Found withNewestSuccessor(Found found) {
+        String key = found.delivery().mark().keyText();
+        return found.with(WorkflowLookup.withNewestSuccessor(
+                found.workflow(),
+                id -> findById(id, key, false).stream()
+                        .map(job -> job.workflow().supersededBy())
+                        .findFirst()
+                        .orElse("")));
     }
 
     /** Level 2 keeps no row for a job that was cancelled during its delay. */
@@ -214,7 +258,7 @@ public final class JobLookup {
             long from = next;
             List<Found> page = queue.read(
                             view -> view.deliveries(states, from, toOffset, Math.min(max, PAGE)).entrySet().stream()
-                                    .map(row -> found(view, row.getKey(), row.getValue()))
+                                    .map(row -> found(view, row.getKey(), row.getValue(), false))
                                     .toList())
                     .orElse(List.of());
             if (page.isEmpty()) {
@@ -305,9 +349,15 @@ public final class JobLookup {
         }
     }
 
-    private static Found found(QueueView view, long offset, Delivery delivery) {
+    private Found found(QueueView view, long offset, Delivery delivery, boolean withSteps) {
+        List<Attempt> history = view.history(offset, delivery);
         return new Found(
-                offset, delivery.state().ofJob(), delivery, view.lease(offset), view.history(offset, delivery));
+                offset,
+                delivery.state().ofJob(),
+                delivery,
+                view.lease(offset),
+                history,
+                WorkflowLookup.of(view, offset, delivery, history, withSteps, wallMs - nowMs));
     }
 
     private @Nullable Job scheduled(DelayedRecords.Delayed waiting, boolean payload) {
@@ -326,6 +376,7 @@ public final class JobLookup {
             return null;
         }
         Lease lease = found.lease();
+        JobStep awaited = found.workflow().awaited();
         boolean oneMore = found.state() == Job.State.IN_FLIGHT || found.state() == Job.State.COMPLETED;
         List<Attempt> history = new ArrayList<>(found.history());
         JobResult result = JobResult.NONE;
@@ -345,7 +396,9 @@ public final class JobLookup {
                 delivery.attempts() + (oneMore ? 1 : 0),
                 lease == null ? "" : lease.worker(),
                 dueMs,
-                delivery.state() == State.WAITING ? wallMs + delivery.timeMs() - nowMs : 0,
+                awaited != null
+                        ? awaited.untilMs()
+                        : delivery.state() == State.WAITING ? wallMs + delivery.timeMs() - nowMs : 0,
                 history,
                 lease == null ? "" : lease.progress(),
                 delivery.letter(),
@@ -355,7 +408,8 @@ public final class JobLookup {
                 record != null && dueMs == BrokerHeaders.NEVER_MS ? BatchHeaders.awaited(record.headers()) : "",
                 result.kind(),
                 result.droppedReason(),
-                payload && record != null ? copy(record.headers()) : List.of());
+                payload && record != null ? copy(record.headers()) : List.of(),
+                found.workflow());
     }
 
     private static Job.Times times(Found found, @Nullable Record record) {

@@ -1,5 +1,7 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.core.BrokerException;
+import io.gq.core.queue.JobStep;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.record.RecordBatch;
@@ -22,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the records for one lease request: first from the ready index, then, in a plain queue, from the backlog. */
 final class LeaseTask {
@@ -40,8 +43,18 @@ final class LeaseTask {
     private int bytesLeft;
     private boolean holdsSuspect;
 
-    /** @param step the index of the step that grants it */
-    private record Offer(int step, long from, long to, int attempts, Leased.Isolation isolation, ByteBuffer batches) {}
+    /**
+     * @param step the index of the step that grants it
+     * @param hasSteps whether it is a single job with steps
+     */
+    private record Offer(
+            int step,
+            long from,
+            long to,
+            int attempts,
+            Leased.Isolation isolation,
+            ByteBuffer batches,
+            boolean hasSteps) {}
 
     private LeaseTask(EntryDraft draft, LeaseRequest request) {
         this.draft = draft;
@@ -116,7 +129,7 @@ final class LeaseTask {
             } else if (!fits(batch)) {
                 recordsLeft = 0; // the backlog must not overtake this record
             } else if (!delivery.isSuspect()) {
-                offer(OffsetRange.of(offset), true, delivery.attempts(), Leased.Isolation.NONE, batch);
+                offer(OffsetRange.of(offset), delivery, Leased.Isolation.NONE, batch);
                 if (delivery.attempts() == 0 && delivery.startedMs() == 0) {
                     countWait(1, delivery.enqueuedMs(), batch);
                 }
@@ -124,8 +137,7 @@ final class LeaseTask {
                 boolean last = options.isLastAttempt(delivery.attempts() + 1, queue.policy());
                 offer(
                         OffsetRange.of(offset),
-                        true,
-                        delivery.attempts(),
+                        delivery,
                         last ? Leased.Isolation.EXCLUSIVE : Leased.Isolation.SUSPECT,
                         batch);
                 holdsSuspect = true;
@@ -148,8 +160,7 @@ final class LeaseTask {
             if (to > run.from()) {
                 offer(
                         new OffsetRange(run.from(), to),
-                        false,
-                        0,
+                        null,
                         Leased.Isolation.NONE,
                         to <= BatchCache.header(firstBatch).nextOffset() ? firstBatch : run.batches());
                 countWait(to - run.from(), 0, firstBatch);
@@ -192,12 +203,17 @@ final class LeaseTask {
         return limit;
     }
 
+    /** @param row null for records of the backlog */
     @SuppressWarnings("ReferenceEquality") // a response carries each buffer once
-    private void offer(
-            OffsetRange offsets, boolean entered, int attempts, Leased.Isolation isolation, ByteBuffer batches) {
+    private void offer(OffsetRange offsets, @Nullable Delivery row, Leased.Isolation isolation, ByteBuffer batches) {
+        int attempts = row == null ? 0 : row.attempts();
+        boolean hasSteps = row != null && row.hasSteps();
+        if (hasSteps) {
+            bytesLeft -= draft.view().steps(offsets.from(), row).bytes();
+        }
         long untilMs = draft.nowMs + queue.policy().lease().toMillis();
         int step = draft.add(new QueueStep.Grant(
-                offsets, request.worker(), request.call(), untilMs, entered, request.confirmsStart()));
+                offsets, request.worker(), request.call(), untilMs, row != null, request.confirmsStart()));
         recordsLeft -= offsets.size();
         draft.permits -= offsets.size();
         if (sent.add(batches)) {
@@ -206,13 +222,17 @@ final class LeaseTask {
         }
         Offer last = offers.isEmpty() ? null : offers.get(offers.size() - 1);
         if (last != null
+                && !hasSteps
+                && !last.hasSteps()
                 && last.step() == step
                 && last.batches() == batches
                 && last.attempts() == attempts
                 && last.isolation() == isolation) {
-            offers.set(offers.size() - 1, new Offer(step, last.from(), offsets.to(), attempts, isolation, batches));
+            offers.set(
+                    offers.size() - 1,
+                    new Offer(step, last.from(), offsets.to(), attempts, isolation, batches, hasSteps));
         } else {
-            offers.add(new Offer(step, offsets.from(), offsets.to(), attempts, isolation, batches));
+            offers.add(new Offer(step, offsets.from(), offsets.to(), attempts, isolation, batches, hasSteps));
         }
     }
 
@@ -231,9 +251,24 @@ final class LeaseTask {
     }
 
     private void add(Offer offer, long from, long to, long token, List<Leased> granted) {
-        if (from < to) {
+        List<JobStep> steps = from >= to ? null : offer.hasSteps() ? steps(from) : List.of();
+        if (steps != null) {
             granted.add(new Leased(
-                    queue.partition(), from, to, token, offer.attempts(), offer.isolation(), offer.batches()));
+                    queue.partition(), from, to, token, offer.attempts(), offer.isolation(), offer.batches(), steps));
+        }
+    }
+
+    /**
+     * Reads the applied state, because a worker must see no value that the draft only forecast. Returns null if that fails: without its steps
+     * the job would repeat them, so its lease is left to expire.
+     */
+    private @Nullable List<JobStep> steps(long offset) {
+        try {
+            return queue.read(view -> view.steps(offset, view.delivery(offset, Delivery.State.ALL))
+                            .all(draft.logOriginMs))
+                    .orElse(null);
+        } catch (BrokerException e) {
+            return null;
         }
     }
 }

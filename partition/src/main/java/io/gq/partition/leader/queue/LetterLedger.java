@@ -71,6 +71,11 @@ public final class LetterLedger implements LetterList {
         return pipeline.resumed();
     }
 
+    /** Returns the batch that holds a dead record in place of the log, if there is one. */
+    public @Nullable ByteBuffer recordCopy(long offset) {
+        return context.get().read(queue -> queue.recordCopy(offset)).orElse(null);
+    }
+
     /** Confirms copies by the offsets of their records. An offset that held no record has no letter. */
     public CompletableFuture<Void> copied(Map<Long, Optional<LetterId>> byOffset) {
         return submit(byOffset.entrySet().stream()

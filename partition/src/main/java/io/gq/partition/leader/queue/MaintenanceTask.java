@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The work that no worker requests: expiring leases and records, indexing, sweeping ended jobs, and replicating the log time. Responds with
+ * The work that no worker requests: expiring leases and records, indexing, sweeping ended jobs, copying waiting ones, and replicating the log time. Responds with
  * whether it should run again immediately.
  *
  * @param ages whether to check the ages of records and ended jobs too, which reads the disk
@@ -50,6 +50,7 @@ record MaintenanceTask(LeaseExpiry expiry, boolean ages) implements QueueTask<Bo
         expiry.expire(draft);
         boolean more = ages && TtlScanner.scan(draft);
         more |= ages && sweep(draft);
+        more |= ages && RecordCopier.copy(draft);
         Optional<OffsetRange> outdated = draft.view().head().reindexing();
         if (outdated.isPresent()) {
             new Backlog(draft).reindex(outdated.get());

@@ -1,5 +1,7 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.QueueId;
 import io.gq.core.queue.QueuePolicy;
@@ -58,6 +60,14 @@ record QueueContext(
 
     boolean remembersSettlements() {
         return level3 && machine.features().has(Feature.REPEATED_SETTLEMENTS);
+    }
+
+    /** Replicas that do not know a step would stop at it. */
+    void requireWorkflows() {
+        if (!level3 || !machine.features().has(Feature.WORKFLOWS)) {
+            throw new BrokerException(
+                    ErrorCode.NOT_READY, "This broker's metadata does not have the current feature level yet.");
+        }
     }
 
     /** How many more records may leave the backlog. See {@link QueueWindows#backlogCapacity} for feature level 2. */

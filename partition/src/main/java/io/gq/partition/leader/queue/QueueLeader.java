@@ -11,7 +11,6 @@ import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.queue.UnmatchedJobs;
-import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.service.ByteBudget;
 import io.gq.partition.leader.LeaderContext;
@@ -27,8 +26,6 @@ import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.queue.QueueView;
 import io.gq.partition.tier.NotLocalException;
-import io.gq.partition.tier.RemoteReadException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -63,15 +60,17 @@ public final class QueueLeader implements QueueReader {
     private final long startNs;
     private final LeaderContext leader;
     private final EntryPipeline pipeline;
-    private final TailDelivery tailDelivery;
+    private final WaitingWorkers workers = new WaitingWorkers();
     private final LetterLedger letters;
     private final JobBatchLedger batches;
+    private final StepLedger steps;
     private final BacklogSize backlogSize;
     private final LargeBatchGate largeBatches;
     private final AwaitedRemoteRead remoteRead;
     private final VerifiedBatches verified = new VerifiedBatches();
     private final CategoryRotation rotation = new CategoryRotation();
     private final DeliveryStats stats = new DeliveryStats();
+    private final OldestRecord oldest = new OldestRecord();
     private final LeaseExpiry expiry = new LeaseExpiry();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger woken = new AtomicInteger();
@@ -84,10 +83,6 @@ public final class QueueLeader implements QueueReader {
     private volatile Throttle throttle;
     private volatile QueueEvents events = QueueEvents.NONE;
     private volatile long agesCheckedMs;
-    private volatile @Nullable Oldest oldest;
-
-    /** The first record that is not settled. */
-    private record Oldest(long offset, long timestampMs) {}
 
     /**
      * Clocks, randomness and threads.
@@ -130,10 +125,11 @@ public final class QueueLeader implements QueueReader {
         this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
         this.startNs = outside.nanoTime().getAsLong();
         this.leader = new LeaderContext(machine, group, outside.clock());
-        this.pipeline = new EntryPipeline(leader, outside, this::newDraft, this::applied, this::wake);
+        this.pipeline = new EntryPipeline(leader, outside, workers, this::newDraft, this::applied, this::wake);
         this.batches = new JobBatchLedger(this::context, pipeline, leader);
         this.letters = new LetterLedger(this::context, pipeline, appender, outside.agreedMs());
-        this.tailDelivery = new TailDelivery(pipeline, this::context, this::logTimeMs, () -> {
+        this.steps = new StepLedger(this::context, pipeline, batches);
+        TailDelivery tailDelivery = new TailDelivery(pipeline, this::context, this::logTimeMs, () -> {
             if (!listeners.isEmpty()) {
                 wake();
             }
@@ -312,8 +308,8 @@ public final class QueueLeader implements QueueReader {
     }
 
     @Override
-    public List<UnmatchedJobs> unmatched(Collection<UnmatchedJobs.Abilities> workers, int rowsMax) {
-        return policy.jobs() ? UnmatchedSearch.run(context(), workers, rowsMax) : List.of();
+    public List<UnmatchedJobs> unmatched(Collection<UnmatchedJobs.Abilities> known, int rowsMax) {
+        return policy.jobs() ? UnmatchedSearch.run(context(), known, rowsMax) : List.of();
     }
 
     /** The waiting times and durations of this term. */
@@ -323,6 +319,10 @@ public final class QueueLeader implements QueueReader {
 
     public JobBatchLedger batches() {
         return batches;
+    }
+
+    public StepLedger steps() {
+        return steps;
     }
 
     public LetterLedger letters() {
@@ -354,9 +354,9 @@ public final class QueueLeader implements QueueReader {
         return () -> listeners.remove(listener);
     }
 
-    /** Like {@link #onAvailable(Runnable)}; until the listener is removed, entries that append records may also lease them against the credit. */
+    /** Like {@link #onAvailable(Runnable)}; until the listener is removed, entries that append records or resume jobs may also lease them against the credit. */
     public Runnable onAvailable(Runnable listener, Credit credit) {
-        Runnable removeCredit = tailDelivery.add(credit);
+        Runnable removeCredit = workers.add(credit);
         Runnable removeListener = onAvailable(listener);
         return () -> {
             removeCredit.run();
@@ -380,7 +380,7 @@ public final class QueueLeader implements QueueReader {
 
     /** Whether no record, task or limit needs a {@link #tick} before the next entry is applied. */
     public boolean isIdle() {
-        if (policy.limits().any() || oldest != null || !pipeline.isEmpty()) {
+        if (policy.limits().any() || oldest.exists() || !pipeline.isEmpty()) {
             return false;
         }
         QueueDepth depth = depth();
@@ -432,9 +432,7 @@ public final class QueueLeader implements QueueReader {
 
     @Override
     public QueueDepth depth() {
-        Oldest first = oldest;
-        Duration age = Duration.ofMillis(
-                first == null ? 0 : Math.max(0, outside.clock().millis() - first.timestampMs()));
+        Duration age = oldest.age(outside.clock().millis());
         return machine.queues()
                 .read(id, queue -> {
                     QueueHead head = queue.head();
@@ -487,30 +485,7 @@ public final class QueueLeader implements QueueReader {
 
     @Override
     public void refreshOldest() {
-        try {
-            machine.queues()
-                    .read(id, queue -> queue.isFinished() ? null : queue.head().next())
-                    .ifPresent(backlogSize::scan);
-            long offset = machine.queues()
-                    .read(id, queue -> {
-                        long first = machine.contents().nextDelivered(id, queue.firstUnsettled());
-                        return first < queue.head().backlogEnd(Long.MAX_VALUE) ? first : null;
-                    })
-                    .orElse(Long.MAX_VALUE);
-            Oldest known = oldest;
-            if (known == null || known.offset() != offset) {
-                ByteBuffer bytes =
-                        offset < endOffset() ? new BatchCache(machine, uncommitted, null).batch(offset) : null;
-                RecordBatch batch = bytes == null ? null : BatchCache.header(bytes);
-                oldest = batch == null || (!batch.delayed() && batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP)
-                        ? null
-                        : new Oldest(offset, batch.delayed() ? batch.baseTimestamp() : batch.maxTimestamp());
-            }
-        } catch (RemoteReadException e) {
-            // The previous record's age stands in, so that a queue that waits for the store does not look current.
-        } catch (BrokerException e) {
-            oldest = null; // trimmed or closed meanwhile
-        }
+        oldest.refresh(context(), outside.clock().millis() - logTimeMs());
     }
 
     /** Stops proposing, because this replica no longer leads. */
@@ -580,7 +555,14 @@ public final class QueueLeader implements QueueReader {
         QueueContext context = context();
         long nowMs = logTimeMs();
         long permits = context.read(queue -> permits(context, queue, nowMs)).orElse(0L);
-        EntryDraft draft = new EntryDraft(context, nowMs, outside.agreedMs().get(), outside.random(), permits, tail);
+        EntryDraft draft = new EntryDraft(
+                context,
+                nowMs,
+                outside.clock().millis() - nowMs,
+                outside.agreedMs().get(),
+                outside.random(),
+                permits,
+                tail);
         if (throttle instanceof SharedThrottle shared) {
             long reserved = Math.min(permits, shared.reserve());
             draft.permits = reserved;

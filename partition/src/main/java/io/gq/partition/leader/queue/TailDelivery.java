@@ -2,10 +2,6 @@ package io.gq.partition.leader.queue;
 
 import io.gq.partition.leader.append.AppendCompanion;
 import io.gq.partition.state.queue.QueueView;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,31 +12,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class TailDelivery implements AppendCompanion {
 
-    /** Bounds the time that producers wait for a draft if workers reject its records because of their tags or types. */
-    private static final int WORKERS_MAX = 64;
-
     private final EntryPipeline pipeline;
     private final Supplier<QueueContext> contexts;
     private final LongSupplier logTimeMs;
     private final Runnable wake;
-    private final List<Credit> credits = new CopyOnWriteArrayList<>();
 
     // Only the appender's one proposing thread uses these.
     private long previousBase = Long.MAX_VALUE;
     private long earlierBase = Long.MAX_VALUE;
-    private int turn;
 
     TailDelivery(EntryPipeline pipeline, Supplier<QueueContext> contexts, LongSupplier logTimeMs, Runnable wake) {
         this.pipeline = pipeline;
         this.contexts = contexts;
         this.logTimeMs = logTimeMs;
         this.wake = wake;
-    }
-
-    /** @return removes the credit */
-    Runnable add(Credit credit) {
-        credits.add(credit);
-        return () -> credits.remove(credit);
     }
 
     @Override
@@ -57,9 +42,7 @@ final class TailDelivery implements AppendCompanion {
                         .orElse(false)) {
             return null;
         }
-        List<Credit> workers = new ArrayList<>(credits);
-        Collections.rotate(workers, -turn++);
-        return pipeline.attach(tail, workers.subList(0, Math.min(WORKERS_MAX, workers.size())));
+        return pipeline.attach(tail);
     }
 
     private static boolean isCaughtUp(QueueContext context, QueueView queue, long recentFrom, long nowMs) {

@@ -5,6 +5,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BatchLimit;
 import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Debounce;
 import io.gq.core.record.DecodeGate;
 import io.gq.core.record.DecodedBatch;
 import io.gq.core.record.DelayedRecords;
@@ -204,6 +205,7 @@ public record TimedBatch(
 
     private static boolean seals(Record record, BrokerHeaders asked, int number) {
         try {
+            Debounce.check(record, asked);
             return BatchHeaders.check(record, asked);
         } catch (IllegalArgumentException e) {
             throw new InvalidRecordsException(ErrorCode.INVALID_REQUEST, number, String.valueOf(e.getMessage()), e);

@@ -102,6 +102,10 @@ public final class QueueCommands {
             case GIVE_UP -> new Slots(GIVE_UP, 0, 0, ((QueueStep.GiveUp) step).cause());
             case CANCEL -> new Slots(CANCEL, 0, 0, "");
             case CONFIGURE,
+                    SAVE,
+                    SIGNAL,
+                    END_CHILDREN,
+                    COPY_RECORD,
                     REINDEX,
                     PURGE,
                     RUN_NOW,

@@ -57,6 +57,11 @@ final class DeliveryRows {
                 get(offset, state), () -> "queue table has no " + state + " row at offset " + offset);
     }
 
+    Delivery require(long offset, List<State> candidates) {
+        return Objects.requireNonNull(
+                get(offset, candidates), () -> "queue table has no " + candidates + " row at offset " + offset);
+    }
+
     NavigableMap<Long, Delivery> scan(List<State> wanted, long from, long to, int max) {
         NavigableMap<Long, Delivery> found = new TreeMap<>();
         for (State state : wanted) {

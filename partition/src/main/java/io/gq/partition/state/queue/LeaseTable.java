@@ -52,8 +52,9 @@ final class LeaseTable {
         return byCall.range(lease -> Long.compare(lease.call(), call), max);
     }
 
-    long firstOffset() {
-        return leases.firstOffset();
+    /** The first leased offset at or after {@code from}; {@code Long.MAX_VALUE} if there is none. */
+    long firstOffset(long from) {
+        return at(from) != null ? from : leases.firstOffset(from);
     }
 
     @Nullable

@@ -117,11 +117,11 @@ final class LeaseTree {
         return found;
     }
 
-    /** {@code Long.MAX_VALUE} if there is no lease. */
-    long firstOffset() {
+    /** The start of the first lease that starts at or after the offset; {@code Long.MAX_VALUE} if there is none. */
+    long firstOffset(long from) {
         long first = Long.MAX_VALUE;
-        for (Node node = root; node != null; node = node.left) {
-            first = node.lease.from();
+        for (Node node = root; node != null; node = node.lease.from() < from ? node.right : node.left) {
+            first = node.lease.from() < from ? first : node.lease.from();
         }
         return first;
     }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasOptions whether the record may have its own time to live, attempt limit or backoff
  * @param timed whether its {@link Delivery} stores times, which a job's does from feature level 4 on
  * @param batch the batch that counts the job, or empty
+ * @param series null unless the job is debounced
  */
 public record Mark(
         long key,
@@ -34,7 +35,8 @@ public record Mark(
         String keyText,
         boolean hasOptions,
         boolean timed,
-        String batch) {
+        String batch,
+        @Nullable Series series) {
 
     public static final long NO_KEY = 0;
 
@@ -50,6 +52,7 @@ public record Mark(
     private static final int KEY_IS_ID = 8;
     private static final int TIMED = 16;
     private static final int IN_BATCH = 32;
+    private static final int DEBOUNCED = 64;
 
     public Mark {
         if (priority < 0 || priority > BrokerHeaders.PRIORITY_MAX) {
@@ -68,7 +71,7 @@ public record Mark(
             String id,
             String keyText,
             boolean hasOptions) {
-        this(key, limited, priority, tags, type, id, keyText, hasOptions, false, "");
+        this(key, limited, priority, tags, type, id, keyText, hasOptions, false, "", null);
     }
 
     public static Mark of(Record record, QueueLayout layout) {
@@ -77,8 +80,9 @@ public record Mark(
         for (RecordHeader header : record.headers()) {
             type = header.key().equals(BrokerHeaders.JOB_TYPE) ? header.value() : type;
         }
+        Series series = headers.id().isPresent() ? Series.of(record, type) : null;
         return new Mark(
-                layout.byKey() || layout.keys().any() ? hash(record.key()) : NO_KEY,
+                layout.byKey() || layout.keys().any() ? hash(record.key()) : series == null ? NO_KEY : series.key(),
                 layout.keys().any(),
                 layout.priorities() ? headers.priority() : 0,
                 headers.tags(),
@@ -89,14 +93,34 @@ public record Mark(
                         || headers.attemptsMax().isPresent()
                         || !headers.retryMs().isEmpty(),
                 headers.id().isPresent(),
-                headers.id().isPresent() ? BatchHeaders.member(record.headers()) : "");
+                headers.id().isPresent() ? BatchHeaders.member(record.headers()) : "",
+                series);
     }
 
     /** Returns the part of this mark that every broker of the cluster can read. */
     public Mark storable(Features features) {
+        if (series != null && !features.checkHas(Feature.WORKFLOWS)) {
+            return new Mark(
+                            key == series.key() ? NO_KEY : key,
+                            limited,
+                            priority,
+                            tags,
+                            type,
+                            id,
+                            keyText,
+                            hasOptions,
+                            timed,
+                            batch,
+                            null)
+                    .storable(features);
+        }
         // Without its batch, a job would let the batch end too early.
         boolean details = batch.isEmpty() ? features.has(Feature.JOB_DETAILS) : features.checkHas(Feature.JOB_BATCHES);
         return !timed || details ? this : new Mark(key, limited, priority, tags, type, id, keyText, hasOptions);
+    }
+
+    Mark withPriority(int other) {
+        return new Mark(key, limited, other, tags, type, id, keyText, hasOptions, timed, batch, series);
     }
 
     /** Describes a job that is in no ready index. */
@@ -145,7 +169,7 @@ public record Mark(
         return key != NO_KEY && limited;
     }
 
-    /** Writes: flags u8, key i64 if there is one, priority u8, tags, type, id, the key's text unless it equals the id, and any batch. */
+    /** Writes: flags u8, key i64 if there is one, priority u8, tags, type, id, the key's text unless it equals the id, and any batch and series. */
     public Encoder encode(Encoder out) {
         boolean keyIsId = keyText.equals(id);
         out.u8((key != NO_KEY ? KEYED : 0)
@@ -153,7 +177,8 @@ public record Mark(
                 | (hasOptions ? OPTIONS : 0)
                 | (keyIsId ? KEY_IS_ID : 0)
                 | (timed ? TIMED : 0)
-                | (batch.isEmpty() ? 0 : IN_BATCH));
+                | (batch.isEmpty() ? 0 : IN_BATCH)
+                | (series == null ? 0 : DEBOUNCED));
         if (key != NO_KEY) {
             out.i64(key);
         }
@@ -161,7 +186,10 @@ public record Mark(
         if (!keyIsId) {
             out.text(keyText);
         }
-        return batch.isEmpty() ? out : out.text(batch);
+        if (!batch.isEmpty()) {
+            out.text(batch);
+        }
+        return series == null ? out : series.encode(out);
     }
 
     public static Mark decode(Decoder in) {
@@ -181,6 +209,7 @@ public record Mark(
                 (flags & KEY_IS_ID) != 0 ? id : in.text(),
                 (flags & OPTIONS) != 0,
                 (flags & TIMED) != 0,
-                (flags & IN_BATCH) != 0 ? in.text() : "");
+                (flags & IN_BATCH) != 0 ? in.text() : "",
+                (flags & DEBOUNCED) != 0 ? Series.decode(in) : null);
     }
 }

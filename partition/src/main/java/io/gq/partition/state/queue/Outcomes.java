@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps ended jobs for their deduplication window, and a queue's dead letters for as long as they are dead. */
 final class Outcomes {
 
-    /** Bounds the work of one sweep and the size of one list. */
+    /** Bounds the work of one sweep, in jobs and their steps, and the size of one list. */
     private static final int SWEEP_MAX = 2_000;
 
     private final Rows rows;
@@ -88,16 +88,29 @@ final class Outcomes {
         while (checked < SWEEP_MAX && firstEndedMs() < beforeMs) {
             Row first = Objects.requireNonNull(rows.first(keys.ended));
             rows.delete(first.key());
+            int stepsDeleted = 0;
             for (Decoder in = new Decoder(first.value()); in.hasRemaining(); checked++) {
+                if (stepsDeleted >= SWEEP_MAX) {
+                    Encoder rest = new Encoder();
+                    while (in.hasRemaining()) {
+                        rest.i64(in.i64());
+                    }
+                    rows.put(first.key(), rest.toArray());
+                    return;
+                }
                 long offset = in.i64();
                 Delivery ended = deliveries.get(offset, State.ENDED);
                 if (ended != null && offset >= head.next) {
                     expireFrom(
                             beforeMs, offset); // without its row, a cancelled record in the backlog would be delivered
                 } else if (ended != null && ended.letter() == null && ended.timeMs() < beforeMs) {
+                    stepsDeleted += ended.hasSteps()
+                            ? transitions.steps().summary(ended.steps()).count()
+                            : 0;
                     transitions.move(offset, ended, null);
                 }
             }
+            checked += stepsDeleted;
         }
     }
 

@@ -4,6 +4,7 @@ import io.gq.core.QueueId;
 import io.gq.core.queue.LetterId;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -111,6 +112,30 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
             case FORGET_BATCH ->
                 out.text(((QueueStep.ForgetBatch) step).batch()).i64(((QueueStep.ForgetBatch) step).changes());
             case FORGET_LETTER -> out.letter(((QueueStep.ForgetLetter) step).detached());
+            case SAVE -> {
+                var save = (QueueStep.Save) step;
+                new StoredStep.Id(save.stepKind(), save.name())
+                        .encode(range(step, out).i64(save.token()));
+                yield StoredStep.encode(save.value(), out)
+                        .i64(save.timeMs())
+                        .text(save.batch())
+                        .flag(save.enqueued());
+            }
+            case SIGNAL ->
+                StoredStep.encode(
+                        ((QueueStep.Signal) step).value(), range(step, out).text(((QueueStep.Signal) step).name()));
+            case END_CHILDREN -> StoredStep.encode(((QueueStep.EndChildren) step).counts(), out);
+            case COPY_RECORD -> {
+                var copy = (QueueStep.CopyRecord) step;
+                byte[] bytes = new byte[copy.bytes().remaining()];
+                copy.bytes().get(copy.bytes().position(), bytes);
+                yield out.i64(copy.offset())
+                        .i32(copy.crc())
+                        .i32(copy.totalBytes())
+                        .i32(copy.position())
+                        .i32(bytes.length)
+                        .raw(bytes);
+            }
         };
     }
 
@@ -158,6 +183,20 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
             case FORGET_LETTER -> new QueueStep.ForgetLetter(in.letter());
             case REMEMBER -> new QueueStep.Remember();
             case SALT -> new QueueStep.Salt(in.i32());
+            case SAVE ->
+                new QueueStep.Save(
+                        OffsetRange.decode(in),
+                        in.i64(),
+                        in.constant(StoredStep.KINDS),
+                        in.text(),
+                        StoredStep.decodeValue(in),
+                        in.i64(),
+                        in.text(),
+                        in.flag());
+            case SIGNAL -> new QueueStep.Signal(OffsetRange.decode(in), in.text(), StoredStep.decodeValue(in));
+            case END_CHILDREN -> new QueueStep.EndChildren(StoredStep.decodeCounts(in));
+            case COPY_RECORD ->
+                new QueueStep.CopyRecord(in.i64(), in.i32(), in.i32(), in.i32(), ByteBuffer.wrap(in.raw(in.i32())));
         };
     }
 }

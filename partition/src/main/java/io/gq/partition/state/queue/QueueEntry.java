@@ -48,6 +48,7 @@ public final class QueueEntry {
         this.leaseToken = leaseToken;
         this.entryMs = entryMs;
         this.highWatermark = highWatermark;
+        transitions.steps().entryMs = entryMs;
         head.timeMs = Math.max(head.timeMs, timeMs);
         if (queue.nextDueMs() <= head.timeMs) {
             transitions.advance();
@@ -83,11 +84,7 @@ public final class QueueEntry {
                         State.UNLEASED,
                         ((QueueStep.Purge) step).offsets(),
                         (offset, delivery) -> cancel(offset, delivery, "", "purged"));
-            case RUN_NOW ->
-                forEach(
-                        State.UNLEASED,
-                        ((QueueStep.RunNow) step).offsets(),
-                        (offset, delivery) -> transitions.move(offset, delivery, delivery.in(State.READY, 0)));
+            case RUN_NOW -> runNow(((QueueStep.RunNow) step).offsets());
             case SWEEP -> queue.outcomes.sweep(((QueueStep.Sweep) step).beforeMs());
             case REMOVE_LETTER -> removeLetter((QueueStep.RemoveLetter) step);
             case ADOPT_LETTER ->
@@ -104,6 +101,10 @@ public final class QueueEntry {
                         .forget(((QueueStep.ForgetBatch) step).batch(), ((QueueStep.ForgetBatch) step).changes());
             case REMEMBER -> remember();
             case FORGET_LETTER -> queue.outcomes.forgetDetached(((QueueStep.ForgetLetter) step).detached());
+            case SAVE -> save((QueueStep.Save) step);
+            case SIGNAL -> signal((QueueStep.Signal) step);
+            case END_CHILDREN -> queue.workflows.endChildren(((QueueStep.EndChildren) step).counts());
+            case COPY_RECORD -> copyRecord((QueueStep.CopyRecord) step);
         }
         if (offsets != null) {
             accept(offsets.to(), offsets.to());
@@ -126,7 +127,7 @@ public final class QueueEntry {
                         .forEach(offset -> transitions.move(offset, null, QueueState.FRESH));
                 queue.leases.add(lease.as(Lease.Kind.TRACKED));
             }
-            head.reindexFrom = queue.firstUnsettled();
+            head.reindexFrom = queue.firstOpenFrom(0);
             head.reindexTo = head.next;
         }
         head.layout = layout;
@@ -164,10 +165,13 @@ public final class QueueEntry {
         }
         takeBacklog(step.offsets(), part -> {
             for (long offset = part.from(); offset < part.to(); offset++) {
-                transitions.move(
-                        offset,
-                        null,
-                        Delivery.of(State.READY, step.mark(offset)).enqueuedAt(entryMs));
+                Delivery entered = Delivery.of(State.READY, step.mark(offset)).enqueuedAt(entryMs);
+                Series series = entered.mark().series();
+                if (series == null) {
+                    transitions.move(offset, null, entered);
+                } else {
+                    Debouncing.enter(queue, offset, entered, series);
+                }
             }
         });
     }
@@ -243,22 +247,66 @@ public final class QueueEntry {
     }
 
     private void release(QueueStep.Release step) {
-        release(settle(step.offsets(), step.token(), Settled.Outcome.RELEASED), step.readyMs(), step.suspicion());
+        release(
+                settle(step.offsets(), step.token(), Settled.Outcome.RELEASED),
+                step.token(),
+                step.readyMs(),
+                step.suspicion());
     }
 
     private void release(QueueStep.ReleaseCall step) {
         List<Lease> leases = queue.leases.ofCall(step.call(), Integer.MAX_VALUE);
         leases.forEach(lease -> queue.leases.take(lease.from(), lease.to(), any -> true));
-        release(leases, step.readyMs(), 0);
+        release(leases, QueueStep.EXPIRED, step.readyMs(), 0);
     }
 
-    private void release(List<Lease> leases, long readyMs, int suspicion) {
-        end(
-                leases,
-                (offset, stored, delivery, worker) -> transitions.move(
+    private void release(List<Lease> leases, long token, long readyMs, int suspicion) {
+        end(leases, (offset, stored, delivery, worker) -> {
+            Delivery parked = queue.workflows.park(delivery, token);
+            transitions.move(
+                    offset,
+                    stored,
+                    parked != null
+                            ? parked
+                            : transitions.readyAt(delivery.withSuspicion(delivery.suspicion() + suspicion), readyMs));
+        });
+    }
+
+    private void runNow(OffsetRange offsets) {
+        deliveries.forEach(State.UNLEASED, offsets.from(), offsets.to(), (offset, delivery) -> {
+            if (queue.workflows.mayRunNow(delivery)) {
+                transitions.move(
                         offset,
-                        stored,
-                        transitions.readyAt(delivery.withSuspicion(delivery.suspicion() + suspicion), readyMs)));
+                        delivery,
+                        delivery.in(
+                                State.READY,
+                                delivery.hasSteps() || delivery.mark().series() != null ? head.timeMs : 0));
+                accept(offset, offset + 1);
+            }
+        });
+    }
+
+    private void save(QueueStep.Save step) {
+        long offset = step.offsets().from();
+        Lease lease = queue.leases.at(offset);
+        Delivery job = lease == null || lease.token() != step.token() ? null : deliveries.get(offset, State.LEASED);
+        if (job != null && job.mark().isJob() && queue.workflows.save(step, job)) {
+            accept(offset, step.offsets().to());
+        }
+    }
+
+    private void signal(QueueStep.Signal step) {
+        long offset = step.offsets().from();
+        Delivery job = deliveries.get(offset, State.ACTIVE);
+        if (job != null && job.mark().isJob() && queue.workflows.signal(step, job)) {
+            accept(offset, step.offsets().to());
+        }
+    }
+
+    private void copyRecord(QueueStep.CopyRecord step) {
+        if (step.offset() == queue.firstUnsettled() && deliveries.get(step.offset(), State.UNLEASED) != null) {
+            transitions.copies().add(step);
+        }
     }
 
     private void retry(QueueStep.Retry step) {

@@ -29,9 +29,14 @@ public final class QueueHead {
     final long[] byState = new long[Delivery.State.ALL.size()];
     final long[] readyByPriority = new long[BrokerHeaders.PRIORITY_MAX + 1];
 
-    // Stored only if the queue has an end; see BacklogRanges.
+    // Stored only if the queue has an end, or the following fields are stored; see BacklogRanges.
     long end = NO_END;
     long redriven;
+
+    // Stored only if one is not zero; see StepRows and RecordCopies.
+    long carried;
+    long copiedTo;
+    int copyingBytes;
 
     QueueHead(int number, long metadataVersion) {
         this.number = number;
@@ -66,6 +71,11 @@ public final class QueueHead {
     /** The number of redriven records that follow the {@link #backlogEnd}. */
     public long redriven() {
         return redriven;
+    }
+
+    /** Every open record below this offset has a {@linkplain QueueView#recordCopy copy}. */
+    public long copiedTo() {
+        return copiedTo;
     }
 
     /** The log time of the queue's last entry. */
@@ -128,8 +138,12 @@ public final class QueueHead {
         layout.encode(out.flag(adopting));
         Arrays.stream(byState).forEach(out::i64);
         Arrays.stream(readyByPriority).forEach(out::i64);
-        if (hasEnd()) {
+        boolean workflows = carried != 0 || copiedTo != 0 || copyingBytes != 0;
+        if (hasEnd() || workflows) {
             out.i64(end).i64(redriven);
+        }
+        if (workflows) {
+            out.i64(carried).i64(copiedTo).i32(copyingBytes);
         }
         return out.toArray();
     }
@@ -155,6 +169,11 @@ public final class QueueHead {
         if (in.hasRemaining()) {
             head.end = in.i64();
             head.redriven = in.i64();
+        }
+        if (in.hasRemaining()) {
+            head.carried = in.i64();
+            head.copiedTo = in.i64();
+            head.copyingBytes = in.i32();
         }
         return head;
     }

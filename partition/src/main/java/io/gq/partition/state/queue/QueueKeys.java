@@ -28,6 +28,12 @@ import java.util.Arrays;
  *     g batch text                     {@link JobBatchCounters}
  *     e to i64                         redriven records beyond the queue's end: from i64; see {@link BacklogRanges}
  *     s startMs i64                    recent settlements; see {@link SettlementJournal}
+ *     j steps i64                      {@link StepSummary}
+ *     p steps i64, kind u8, name text  {@link StoredStep}
+ *     m offset i64                     a redriven job that has no row yet: steps i64
+ *     h batch text                     a step that waits for its children: steps i64, name text
+ *     c offset i64, position i32       a part of a job's record; see {@link RecordCopies}
+ *     y series u128                    the debounced job that has not started; see {@link SeriesRows}
  * </pre>
  */
 final class QueueKeys {
@@ -53,6 +59,12 @@ final class QueueKeys {
     final byte[] batches;
     final byte[] redriven;
     final byte[] settled;
+    final byte[] summaries;
+    final byte[] steps;
+    final byte[] carried;
+    final byte[] parents;
+    final byte[] copies;
+    final byte[] series;
 
     QueueKeys(int number) {
         all = RowPrefix.QUEUE_ROWS.encoder().i32(number).toArray();
@@ -71,6 +83,12 @@ final class QueueKeys {
         batches = table('g');
         redriven = table('e');
         settled = table('s');
+        summaries = table('j');
+        steps = table('p');
+        carried = table('m');
+        parents = table('h');
+        copies = table('c');
+        series = table('y');
     }
 
     private byte[] table(char letter) {

@@ -26,7 +26,6 @@ public final class QueueRowValidator {
     private static final int PREFIX_BYTES = NUMBER_END + 1;
     private static final int UUID_BYTES = 2 * Long.BYTES;
     private static final int LETTER_BYTES = UUID_BYTES + Integer.BYTES + Long.BYTES;
-    private static final List<State> BLOCKING = List.of(State.READY, State.WAITING, State.LEASED);
 
     private final RowValidation validation;
     private final Map<Integer, QueueHead> heads = new HashMap<>();
@@ -51,7 +50,8 @@ public final class QueueRowValidator {
         select(key.i32());
         validation.requireOfTable(rows -> heads.containsKey(number), "a queue that the row belongs to");
         Decoder value = new Decoder(row.value());
-        switch (key.u8()) {
+        int table = key.u8();
+        switch (table) {
             case 'd' -> delivery(row, key.constant(State.ALL), key.i64());
             case 'a' -> {
                 key.raw(Long.BYTES + Integer.BYTES);
@@ -69,7 +69,7 @@ public final class QueueRowValidator {
                 long ordered = key.i64();
                 requireDelivery(
                         key.i64(),
-                        BLOCKING,
+                        State.ACTIVE,
                         open -> open.mark().hasOrderedKey() && open.mark().key() == ordered);
             }
             case 'k' -> lane(key.i64(), KeyLanes.Lane.decode(row.value()));
@@ -95,6 +95,7 @@ public final class QueueRowValidator {
             }
             case 'g' -> JobBatchCounters.check(key.text(), row.value());
             case 'u' -> DetachedLetter.decode(key.letter(), row.value());
+            case 'j', 'p', 'm', 'h', 'c', 'y' -> workflows().check(table, key, row.value());
             default -> {
                 return; // nothing reads it
             }
@@ -131,6 +132,7 @@ public final class QueueRowValidator {
             balance("priority " + priority, head.readyByPriority[priority]);
         }
         balance("dead letters", head.letters);
+        workflows().checkHead(head);
     }
 
     private void delivery(Row row, State state, long offset) {
@@ -142,7 +144,8 @@ public final class QueueRowValidator {
                 rows -> !State.OPEN.contains(state) || offset < head().next, "a record before the backlog");
         validation.requireOfTable(rows -> deliveries(rows).hasHistory(offset, delivery), "a row for each attempt");
         balance(state + " records", -1);
-        if (mark.hasOrderedKey() && BLOCKING.contains(state)) {
+        workflows().checkJob(offset, delivery);
+        if (mark.hasOrderedKey() && State.ACTIVE.contains(state)) {
             requireIndexed(QueueKeys.of(keys.ordered, mark.key(), offset));
         }
         if (state == State.WAITING) {
@@ -259,6 +262,10 @@ public final class QueueRowValidator {
 
     private KeyLanes.Lane lane(Rows rows, long key) {
         return KeyLanes.Lane.decode(rows.get(QueueKeys.of(keys.lanes, key)));
+    }
+
+    private WorkflowRowValidator workflows() {
+        return new WorkflowRowValidator(validation, keys, this::head, this::balance);
     }
 
     private DeliveryRows deliveries(Rows rows) {

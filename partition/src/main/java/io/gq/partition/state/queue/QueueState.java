@@ -8,6 +8,7 @@ import io.gq.core.queue.LetterId;
 import io.gq.partition.state.queue.Delivery.State;
 import io.gq.partition.table.DraftRows;
 import io.gq.partition.table.Rows;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class QueueState implements QueueView {
     final Outcomes outcomes;
     final BacklogRanges backlog;
     final SettlementJournal journal;
+    final Workflows workflows;
 
     /** Null at feature level 3. */
     final @Nullable ResultWindow window;
@@ -55,7 +57,11 @@ final class QueueState implements QueueView {
                 deliveries,
                 ready,
                 new KeyLanes(rows, keys, head, ready),
-                new JobBatchCounters(rows, keys));
+                new JobBatchCounters(rows, keys),
+                new StepRows(rows, keys, head),
+                new SeriesRows(rows, keys),
+                new RecordCopies(rows, keys, head));
+        workflows = new Workflows(transitions, transitions.steps(), head);
         outcomes = new Outcomes(transitions, window);
         backlog = new BacklogRanges(rows, keys, head);
         journal = new SettlementJournal(rows, keys);
@@ -78,14 +84,17 @@ final class QueueState implements QueueView {
 
     void advanceBacklog(long next) {
         backlog.advance(next);
+        transitions.steps().passed(head.next);
         outcomes.evict(0);
     }
 
-    /** Drops the open records that are no longer in the log. */
+    /** Drops the open records that are no longer in the log, unless they have a copy. */
     void trimmed(long logStart) {
-        var unused = leases.take(0, logStart, lease -> true);
-        deliveries.forEach(State.OPEN, 0, logStart, (offset, delivery) -> transitions.move(offset, delivery, null));
+        var unused = leases.take(head.copiedTo, logStart, lease -> true);
+        deliveries.forEach(
+                State.OPEN, head.copiedTo, logStart, (offset, delivery) -> transitions.move(offset, delivery, null));
         backlog.advance(Math.max(head.next, logStart));
+        transitions.steps().passed(head.next);
         outcomes.evict(logStart);
     }
 
@@ -197,9 +206,13 @@ final class QueueState implements QueueView {
 
     @Override
     public long firstUnsettled() {
-        long bound = Math.min(head.next, leases.firstOffset());
+        return firstOpenFrom(head.copiedTo);
+    }
+
+    long firstOpenFrom(long from) {
+        long bound = Math.min(head.next, leases.firstOffset(from));
         NavigableMap<Long, Delivery> first =
-                deliveries.scan(List.of(State.READY, State.WAITING, State.DEAD), 0, bound, 1);
+                deliveries.scan(List.of(State.READY, State.WAITING, State.DEAD), from, bound, 1);
         return first.isEmpty() ? bound : first.firstKey();
     }
 
@@ -257,7 +270,42 @@ final class QueueState implements QueueView {
 
     @Override
     public BatchTally batch(String name) {
-        return transitions.batches().get(name);
+        BatchTally tally = transitions.batches().get(name);
+        return ChildBatches.isName(name) && transitions.steps().parent(name) != null
+                ? tally.plus(new BatchTally(0, 0, 0, 0, 1, 0, 0))
+                : tally;
+    }
+
+    @Override
+    public StepView steps(long offset, @Nullable Delivery job) {
+        return new StepView(
+                transitions.steps(), job == null ? transitions.steps().carried(offset) : job.steps());
+    }
+
+    @Override
+    public List<String> awaitedBatches(String after, int max) {
+        return transitions.steps().awaitedBatches(after, max);
+    }
+
+    @Override
+    public boolean waitsForWorkflow(Delivery job) {
+        if (job.hasSteps() || (job.mark().series() != null && job.state() == State.WAITING)) {
+            return true;
+        }
+        Delivery first = job.mark().hasOrderedKey()
+                ? deliveries.get(transitions.firstOf(job.mark().key()), State.ACTIVE)
+                : null;
+        return first != null && first.hasSteps();
+    }
+
+    @Override
+    public @Nullable ByteBuffer recordCopy(long offset) {
+        return transitions.copies().get(offset);
+    }
+
+    @Override
+    public int copiedBytes(long offset, int crc) {
+        return transitions.copies().copiedBytes(offset, crc);
     }
 
     @Override

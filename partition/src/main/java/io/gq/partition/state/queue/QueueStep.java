@@ -1,7 +1,11 @@
 package io.gq.partition.state.queue;
 
+import io.gq.core.queue.BatchResult;
+import io.gq.core.queue.JobStep;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterId;
+import io.gq.core.queue.StepValue;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +48,11 @@ public sealed interface QueueStep {
         FORGET_LETTER,
         FORGET_BATCH,
         OPEN_RANGE,
-        REMEMBER
+        REMEMBER,
+        SAVE,
+        SIGNAL,
+        END_CHILDREN,
+        COPY_RECORD
     }
 
     Kind kind();
@@ -318,6 +326,70 @@ public sealed interface QueueStep {
         @Override
         public Kind kind() {
             return Kind.FORGET_BATCH;
+        }
+    }
+
+    /**
+     * Stores a step of the job at the start of the range, if it is leased under the token. Feature level 5.
+     *
+     * @param timeMs how long a step ran, or how long a sleep or signal waits
+     * @param batch for children, the name of their batch unless the step has one
+     * @param enqueued for children, whether the batch is complete
+     */
+    record Save(
+            OffsetRange offsets,
+            long token,
+            JobStep.Kind stepKind,
+            String name,
+            StepValue value,
+            long timeMs,
+            String batch,
+            boolean enqueued)
+            implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.SAVE;
+        }
+    }
+
+    /** Stores a signal for the job at the start of the range, which needs no lease. Feature level 5. */
+    record Signal(OffsetRange offsets, String name, StepValue value) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.SIGNAL;
+        }
+    }
+
+    /** Completes the step that waits for a batch of children. Feature level 5. */
+    record EndChildren(BatchResult counts) implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.END_CHILDREN;
+        }
+    }
+
+    /**
+     * Stores a part of a batch that holds only the record at {@link QueueView#firstUnsettled}. Feature level 5.
+     *
+     * @param crc of the whole batch
+     */
+    record CopyRecord(long offset, int crc, int totalBytes, int position, ByteBuffer bytes) implements QueueStep {
+
+        /** Returns the part of a batch that follows what the queue has stored of it. */
+        public static CopyRecord next(QueueView queue, long offset, ByteBuffer batch, int bytesMax) {
+            int crc = RecordCopies.crc(batch);
+            int position = queue.copiedBytes(offset, crc);
+            return new CopyRecord(
+                    offset,
+                    crc,
+                    batch.remaining(),
+                    position,
+                    batch.slice(batch.position() + position, Math.min(bytesMax, batch.remaining() - position)));
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.COPY_RECORD;
         }
     }
 }

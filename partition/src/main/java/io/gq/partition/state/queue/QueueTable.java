@@ -32,6 +32,7 @@ public final class QueueTable implements FeatureTable {
     private Rows rows;
     private Supplier<@Nullable ResultWindow> windows = () -> null;
     private long changes;
+    private volatile long fanOuts;
 
     /** @param rows the partition's rows, whose monitor is the lock */
     public QueueTable(Rows rows) {
@@ -125,6 +126,9 @@ public final class QueueTable implements FeatureTable {
             } else if (queue != null) {
                 entry = entry == null ? new QueueEntry(queue, token, entryMs, command.timeMs(), highWatermark) : entry;
                 ofStep = entry.apply(step);
+                if (step instanceof QueueStep.Save save && save.enqueued()) {
+                    fanOuts = index;
+                }
             } else if (step instanceof QueueStep.Ranged ranged) {
                 ofStep = List.of(ranged.offsets());
             }
@@ -185,7 +189,7 @@ public final class QueueTable implements FeatureTable {
         if (queue == null
                 || !queue.outcomes.resolve(letter, (offset, job) -> {
                     queue.transitions.batches().redriven(job);
-                    queue.transitions.move(offset, job, null);
+                    queue.transitions.move(offset, queue.transitions.steps().carry(job, newOffset), null);
                 })) {
             return false;
         }
@@ -200,6 +204,11 @@ public final class QueueTable implements FeatureTable {
             queue.save();
             changes++;
         }
+    }
+
+    /** Changes whenever a job starts to wait for its children. Takes no lock, and is not replicated. */
+    public long fanOutVersion() {
+        return fanOuts;
     }
 
     /** Grows with every change at feature level 2. */

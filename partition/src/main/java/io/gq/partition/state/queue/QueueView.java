@@ -4,6 +4,7 @@ import io.gq.core.queue.Attempt;
 import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.LetterId;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,7 @@ public interface QueueView {
 
     Category.@Nullable Head first(Category category);
 
-    /** The first offset that retention must keep, unless the queue {@link #isFinished is finished}. */
+    /** The first offset that retention must keep, which passes over records that have a copy, unless the queue {@link #isFinished is finished}. */
     long firstUnsettled();
 
     /** Whether the queue has yet to reach the offset, and will. */
@@ -116,6 +117,22 @@ public interface QueueView {
 
     /** Returns the batches that follow one, or the first for the empty name, in the order of their rows. */
     Map<String, BatchTally> batches(String after, int max);
+
+    /** @param job the record's row, or null if it is still in the backlog */
+    StepView steps(long offset, @Nullable Delivery job);
+
+    /** Returns the batches of children that steps wait for: those that follow one, or the first for the empty name. */
+    List<String> awaitedBatches(String after, int max);
+
+    /** Whether an unleased job may stay open for long by design: it has steps, is debounced, or its key's current job has steps. */
+    boolean waitsForWorkflow(Delivery job);
+
+    /** Returns a batch with only this open record, if the queue has copied it from the log. */
+    @Nullable
+    ByteBuffer recordCopy(long offset);
+
+    /** How much of the batch with this CRC is stored as the unfinished copy of a record. */
+    int copiedBytes(long offset, int crc);
 
     /** Returns a private copy on which the leader can try out steps. It reads unchanged rows from this queue. */
     QueueEntry fork(long timeMs, long highWatermark);

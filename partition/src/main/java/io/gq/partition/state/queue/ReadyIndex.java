@@ -1,5 +1,6 @@
 package io.gq.partition.state.queue;
 
+import io.gq.core.record.BrokerHeaders;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
@@ -65,6 +66,16 @@ record ReadyIndex(Rows rows, QueueKeys keys, QueueHead head) {
         Row row = head.topPriority() < 0
                 ? null
                 : rows.first(category.encode(new Encoder(keys.ready)).toArray());
+        return row == null ? null : headAt(category, row.key());
+    }
+
+    /** Returns the first record of a category with exactly this priority. */
+    Category.@Nullable Head first(Category category, int priority) {
+        Row row = head.readyByPriority[priority] == 0
+                ? null
+                : rows.first(category.encode(new Encoder(keys.ready))
+                        .u8(BrokerHeaders.PRIORITY_MAX - priority)
+                        .toArray());
         return row == null ? null : headAt(category, row.key());
     }
 

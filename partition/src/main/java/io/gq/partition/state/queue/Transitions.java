@@ -7,7 +7,7 @@ import io.gq.partition.table.Rows;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Moves records between states, and keeps the ready index, the backoff index, the key order and the batches consistent with them. */
+/** Moves records between states, and keeps the ready index, the backoff index, the key order and all other rows of jobs consistent with them. */
 record Transitions(
         Rows rows,
         QueueKeys keys,
@@ -15,7 +15,10 @@ record Transitions(
         DeliveryRows deliveries,
         ReadyIndex ready,
         KeyLanes lanes,
-        JobBatchCounters batches) {
+        JobBatchCounters batches,
+        StepRows steps,
+        SeriesRows series,
+        RecordCopies copies) {
 
     /** Bounds the timers that one entry handles; the leader proposes another entry while more are due. */
     private static final int TIMERS_MAX = 2_000;
@@ -23,9 +26,15 @@ record Transitions(
     private static final long NONE = -1;
 
     /** Replaces a record's row; null stands for none. */
-    void move(long offset, @Nullable Delivery before, @Nullable Delivery after) {
+    void move(long offset, @Nullable Delivery before, @Nullable Delivery next) {
+        Delivery after = before == null && next != null ? steps.adopt(offset, next) : next;
         if (before != null) {
             unindex(offset, before);
+            series.moved(offset, before, after);
+            copies.moved(offset, before, after);
+            if (before.hasSteps()) {
+                steps.moved(before, after);
+            }
         }
         deliveries.replace(offset, before, after);
         batches.moved(before, after);
@@ -128,7 +137,8 @@ record Transitions(
         }
     }
 
-    private long firstOf(long key) {
+    /** Returns the first open record of an ordered key, or -1. */
+    long firstOf(long key) {
         Row first = rows.first(QueueKeys.of(keys.ordered, key));
         return first == null ? NONE : Decoder.lastI64(first.key());
     }

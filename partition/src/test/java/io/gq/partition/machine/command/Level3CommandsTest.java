@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.QueueId;
 import io.gq.core.TopicId;
+import io.gq.core.queue.BatchResult;
+import io.gq.core.queue.JobStep;
 import io.gq.core.queue.LetterId;
+import io.gq.core.queue.StepValue;
+import io.gq.core.record.Debounce;
 import io.gq.partition.state.content.Content;
 import io.gq.partition.state.content.IdChanges;
 import io.gq.partition.state.content.IdCommand;
@@ -16,9 +20,11 @@ import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueCommand;
 import io.gq.partition.state.queue.QueueLayout;
 import io.gq.partition.state.queue.QueueStep;
+import io.gq.partition.state.queue.Series;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +101,23 @@ class Level3CommandsTest {
                 new Golden(new QueueStep.OpenRange(1, 2, 3), "1b 0000000000000001 0000000000000002 0000000000000003");
             case REMEMBER -> new Golden(new QueueStep.Remember(), "1c");
             case SALT -> new Golden(new QueueStep.Salt(1), "16 00000001");
+            case SAVE ->
+                new Golden(
+                        new QueueStep.Save(
+                                RANGE, 1, JobStep.Kind.CHILDREN, "n", new StepValue("v", true), 2, "b", false),
+                        "1d" + RANGE_HEX + "0000000000000001 04 0001 6e 0001 76 01 0000000000000002 0001 62 00");
+            case SIGNAL ->
+                new Golden(
+                        new QueueStep.Signal(RANGE, "n", new StepValue("v", false)),
+                        "1e" + RANGE_HEX + "0001 6e 0001 76 00");
+            case END_CHILDREN ->
+                new Golden(
+                        new QueueStep.EndChildren(new BatchResult("b", 1, 2, 3)),
+                        "1f 0001 62 0000000000000001 0000000000000002 0000000000000003");
+            case COPY_RECORD ->
+                new Golden(
+                        new QueueStep.CopyRecord(1, 2, 3, 4, ByteBuffer.wrap(new byte[] {5})),
+                        "20 0000000000000001 00000002 00000003 00000004 00000001 05");
         };
     }
 
@@ -113,13 +136,23 @@ class Level3CommandsTest {
 
     @Test
     void shouldKeepTheBytesOfTimedMarksAndLongResults() throws Exception {
-        Mark mark = new Mark(Mark.NO_KEY, false, 0, "", "", "c", "c", false, true, "b");
+        Mark mark = new Mark(Mark.NO_KEY, false, 0, "", "", "c", "c", false, true, "b", null);
         assertEncoding(new Golden(
                 new QueueStep.Enter(RANGE, List.of(mark, mark), KeyLimits.NONE),
                 "04" + RANGE_HEX + "00000002" + "38 00 0000 0000 0001 63 0001 62".repeat(2)));
         assertEncoding(new Golden(
                 new QueueStep.Acknowledge(RANGE, 1, "r".repeat(65_535)),
                 "07" + RANGE_HEX + "0000000000000001 ffff 0000ffff" + "72".repeat(65_535)));
+    }
+
+    @Test
+    void shouldKeepTheBytesOfDebouncedMarks() throws Exception {
+        Series series = new Series(new UUID(1, 2), new Debounce(3, OptionalLong.empty()));
+        Mark mark = new Mark(Mark.NO_KEY, false, 0, "", "", "c", "c", false, true, "", series);
+        assertEncoding(new Golden(
+                new QueueStep.Enter(RANGE, List.of(mark, mark), KeyLimits.NONE),
+                "04" + RANGE_HEX + "00000002"
+                        + ("58 00 0000 0000 0001 63" + QUEUE_HEX + "0000000000000003 ffffffffffffffff").repeat(2)));
     }
 
     @Test

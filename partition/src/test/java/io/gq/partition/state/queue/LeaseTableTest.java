@@ -40,7 +40,8 @@ final class LeaseTableTest {
     private static void assertMatches(LeaseTree tree, NavigableMap<Long, Lease> model, long offset, long nowMs) {
         Map.Entry<Long, Lease> floor = model.floorEntry(offset);
         assertThat(tree.floor(offset)).isEqualTo(floor == null ? null : floor.getValue());
-        assertThat(tree.firstOffset()).isEqualTo(model.isEmpty() ? Long.MAX_VALUE : model.firstKey());
+        assertThat(tree.firstOffset(offset))
+                .isEqualTo(model.ceilingKey(offset) == null ? Long.MAX_VALUE : model.ceilingKey(offset));
         assertThat(tree.startingIn(offset, offset + 9))
                 .isEqualTo(List.copyOf(model.subMap(offset, offset + 9).values()));
         assertThat(tree.firstExpiryMs())

@@ -1,0 +1,52 @@
+package io.gq.partition.state.queue;
+
+import io.gq.core.queue.Attempt;
+import io.gq.core.record.BrokerHeaders;
+import io.gq.partition.state.queue.Delivery.State;
+import java.util.List;
+
+/** Enters debounced jobs, each of which takes the place of the unstarted job of its series. */
+public final class Debouncing {
+
+    private static final String SUPERSEDED_BY = "superseded by ";
+
+    private Debouncing() {}
+
+    /** Returns the id of the job that took the place of this one, or the empty string. */
+    public static String successor(Delivery job, List<Attempt> history) {
+        String cause = history.isEmpty() ? "" : history.get(history.size() - 1).text();
+        return job.state() == State.CANCELLED && cause.startsWith(SUPERSEDED_BY)
+                ? cause.substring(SUPERSEDED_BY.length())
+                : "";
+    }
+
+    static void enter(QueueState queue, long offset, Delivery job, Series series) {
+        Transitions transitions = queue.transitions;
+        long nowMs = queue.head.timeMs;
+        SeriesRows.Unstarted earlier = transitions.series().get(series.id());
+        SeriesRows.Unstarted entered = new SeriesRows.Unstarted(offset, offset, nowMs);
+        Mark mark = job.mark();
+        if (earlier != null) {
+            Delivery superseded = queue.deliveries.require(earlier.offset(), State.UNLEASED);
+            queue.outcomes.end(
+                    earlier.offset(),
+                    superseded,
+                    superseded.in(State.CANCELLED, job.enqueuedMs()),
+                    new Attempt(job.enqueuedMs(), "", SUPERSEDED_BY + mark.id()));
+            entered = new SeriesRows.Unstarted(offset, earlier.firstOffset(), earlier.firstMs());
+            if (isOvertaken(queue, job, earlier.firstOffset())) {
+                mark = mark.withPriority(Math.min(BrokerHeaders.PRIORITY_MAX, mark.priority() + 1));
+            }
+        }
+        transitions.move(
+                offset, null, transitions.readyAt(job.withMark(mark), series.readyMs(entered.firstMs(), nowMs)));
+        transitions.series().add(series.id(), entered);
+    }
+
+    /** Each successor joins the end of the queue. Unless it then moves up, a backlog would keep a busy series from ever running. */
+    private static boolean isOvertaken(QueueState queue, Delivery job, long firstOffset) {
+        Category.Head next =
+                queue.transitions.ready().first(Category.of(job), job.mark().priority());
+        return next != null && next.offset() > firstOffset;
+    }
+}
