@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 enum EntryCost {
     /** It touches no row. */
     NO_ROWS,
-    /** It delivers or acknowledges a bounded number of records, and touches nothing but rows. */
+    /** It delivers, acknowledges or stores steps for a bounded number of records, and touches nothing but rows. */
     FEW_ROWS,
     UNBOUNDED;
 
@@ -59,6 +59,7 @@ enum EntryCost {
         for (QueueStep step : command.steps()) {
             records += switch (step.kind()) {
                 case SALT, REMEMBER -> 0;
+                case SAVE, SIGNAL -> 1;
                 case ENTER, GRANT, ACKNOWLEDGE, EXTEND ->
                     Math.min(
                             RECORDS_MAX + 1, ((QueueStep.Ranged) step).offsets().size());

@@ -10,6 +10,7 @@ import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
 import io.gq.core.half.CheckPolicy;
 import io.gq.core.half.HalfMessageId;
+import io.gq.core.queue.Leased;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
@@ -19,6 +20,7 @@ import io.gq.partition.leader.half.HalfMessageLeader;
 import io.gq.partition.state.load.LoadState;
 import io.gq.partition.table.Row;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -35,6 +37,7 @@ class TableValidatorTest {
         return Stream.of(
                 jobs(DirectJobs.JOBS.withOrder(true, true)),
                 jobs(DirectJobs.JOBS.withLimits(new QueueLimits(0, Rate.NONE, 1, Rate.of("1/s")))),
+                workflows(),
                 delays());
     }
 
@@ -48,6 +51,21 @@ class TableValidatorTest {
         jobs.copyLetters();
         assertThat(jobs.direct.lease("worker", 1)).hasSize(1);
         return jobs.direct.group;
+    }
+
+    private static DirectGroup workflows() {
+        DirectWorkflows flows = new DirectWorkflows();
+        Leased parent = flows.start("parent");
+        flows.step(parent, "s", "v");
+        flows.fanOut(parent, "c");
+        flows.release(parent);
+        flows.jobs.pass(Duration.ofMinutes(1));
+        Leased dead = flows.start("dead");
+        flows.step(dead, "s", "v");
+        flows.jobs.settle(Settlement.Kind.REJECT, dead, "broken");
+        flows.jobs.copyLetters();
+        flows.direct.queue.letters().redrive(DirectJobs.redriven(1, "dead")).join();
+        return flows.direct.group;
     }
 
     private static DirectGroup delays() {
@@ -75,7 +93,9 @@ class TableValidatorTest {
         int proposed = target.group.proposed.size();
         List<Row> rows = LoadedPartition.rowsOf(source);
 
-        for (Row row : rows.stream().filter(row -> row.key()[0] != 'L').toList()) {
+        for (Row row : rows.stream()
+                .filter(row -> row.key()[0] != 'L' && !isOfQueue(row, "c"))
+                .toList()) {
             Row truncated = row.value().length == 0
                     ? new Row(Arrays.copyOf(row.key(), 3), row.value())
                     : new Row(row.key(), Arrays.copyOf(row.value(), row.value().length - 1));
@@ -118,9 +138,13 @@ class TableValidatorTest {
                 .hasMessageContaining("expected: a delayed batch at these offsets");
     }
 
-    /** Nothing refers to the level, to ids, to skipped offsets, or to the lists of ended jobs. */
+    /** Nothing refers to the level, to ids, to skipped offsets, to the lists of ended jobs, or to recent settlements. */
     private static boolean isNeeded(Row row) {
-        return "LIixg".indexOf(row.key()[0]) < 0 && !(row.key()[0] == 'q' && row.key()[5] == 'x');
+        return "LIixg".indexOf(row.key()[0]) < 0 && !isOfQueue(row, "xs");
+    }
+
+    private static boolean isOfQueue(Row row, String tables) {
+        return row.key()[0] == 'q' && tables.indexOf(row.key()[5]) >= 0;
     }
 
     private static LoadedPartition withRecordsOf(DirectGroup source) {
