@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.gq.console.api.QueueChanges.Action;
 import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Call;
@@ -11,6 +12,7 @@ import io.gq.console.cluster.Cluster;
 import io.gq.console.cluster.Deadline;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
+import io.gq.console.http.Json;
 import io.gq.console.http.Payload;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
@@ -36,7 +38,10 @@ final class JobsResource {
     private static final long POLL_MAX_MS = 500;
 
     private record NewSignal(
-            @Nullable String name, @Nullable Payload value) {}
+            @Nullable String name,
+
+            @JsonDeserialize(using = Json.NullablePayloadReader.class) @Nullable
+            Payload value) {}
 
     private record SendSignal(String queue, JobSignal signal) {}
 

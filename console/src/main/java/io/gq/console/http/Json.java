@@ -153,7 +153,20 @@ public final class Json {
         }
     }
 
-    private static final class PayloadReader extends JsonDeserializer<Payload> {
+    /** For a payload whose default differs from null, which any other field takes for absent. */
+    public static final class NullablePayloadReader extends PayloadReader {
+        @Override
+        public Payload getNullValue(DeserializationContext context) {
+            return new Payload("null", false);
+        }
+
+        @Override
+        public @Nullable Object getAbsentValue(DeserializationContext context) {
+            return null;
+        }
+    }
+
+    private static class PayloadReader extends JsonDeserializer<Payload> {
         @Override
         public Payload deserialize(JsonParser parser, DeserializationContext context) throws IOException {
             if (parser.currentToken().isScalarValue()) {

@@ -37,6 +37,8 @@ record HttpDoor(Vault vault, int node) implements Door {
             case "POST /queues/{queue}/enqueue" -> "{'items':[{}]}";
             case "POST /queues/{queue}/settlements" ->
                 "{'items':[{'lease':'" + pathValue("lease") + "','complete':{}}]}";
+            case "POST /queues/{queue}/steps" -> "{'items':[{'lease':'" + pathValue("lease") + "','name':'s'}]}";
+            case "POST /queues/{queue}/jobs/{job}/signal" -> "{'name':'s'}";
             case "POST /groups/{group}/offsets" -> vault.offsetReset();
             case "POST /definitions/apply" -> "{'topics':[{'name':'defined'}]}";
             case "PATCH /routes/{route}" -> "{'paused':true}";

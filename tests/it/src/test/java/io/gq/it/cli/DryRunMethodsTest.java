@@ -121,6 +121,7 @@ class DryRunMethodsTest {
             Queues/Purge PASSED queue: "mail"
             Queues/Purge PASSED queue: "mail" completions_only: true
             Queues/Settle PASSED queue: "mail" settlements {kind: SETTLEMENT_KIND_CANCEL to_offset: 1}
+            Queues/Signal PASSED queue: "mail" id: "1" key: "1" name: "approval"
             Queues/Redrive PASSED scan {queue: "mail" max: 1}
             Queues/Discard PASSED scan {queue: "mail" max: 1}
             Routes/Create PASSED name: "fresh" spec {source: "logs" default_target: "spare"}
