@@ -64,6 +64,7 @@ class JavaSnippetsTest {
                 "docs/develop/delays.md",
                 "docs/develop/half-messages.md",
                 "docs/develop/job-batches.md",
+                "docs/develop/workflows.md",
                 "docs/operate/deployment.md",
                 "docs/security/access.md",
                 "docs/security/tls.md"
