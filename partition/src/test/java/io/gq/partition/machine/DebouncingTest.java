@@ -181,6 +181,15 @@ class DebouncingTest {
     }
 
     @Test
+    void shouldDeliverEveryJobToAnOrdinaryQueueOfTheTopic() {
+        direct.serve(DirectQueue.POLICY);
+        trigger("a", 5_000);
+        trigger("b", 5_000);
+
+        assertThat(lease()).containsExactly(0L, 1L);
+    }
+
+    @Test
     void shouldRunEveryJobBelowItsFeatureLevel() {
         DirectJobs earlier = new DirectJobs(4);
         earlier.enqueue(job("a", "key", Debounce.WAIT, 5_000), job("b", "key", Debounce.WAIT, 5_000));

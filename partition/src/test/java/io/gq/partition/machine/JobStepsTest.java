@@ -402,6 +402,14 @@ class JobStepsTest {
     }
 
     @Test
+    void shouldRejectStepsOfAnythingButAJobInAJobQueue() {
+        direct.append(1, 1);
+        assertFails(flows.save(flows.next(), Kind.STEP, "s", "v"), ErrorCode.INVALID_REQUEST);
+        direct.serve(DirectQueue.POLICY);
+        assertFails(flows.save(flows.start("a"), Kind.STEP, "s", "v"), ErrorCode.INVALID_REQUEST);
+    }
+
+    @Test
     void shouldLogNoStepBelowItsFeatureLevel() {
         Leased job = flows.start("a");
         direct.level = 4;

@@ -226,6 +226,8 @@ final class Backlog {
         }
         Record record = draft.log.record(offset);
         Mark mark = record == null ? Mark.NONE : Mark.of(record, draft.layout);
+        // Other readers of a job queue's topic receive every job.
+        mark = queue.policy().jobs() ? mark : mark.withoutSeries();
         return queue.level3()
                 ? mark.storable(queue.machine().features())
                 : QueueCommands.mark(mark.key(), mark.priority(), draft.layout.keys(), mark.tags());

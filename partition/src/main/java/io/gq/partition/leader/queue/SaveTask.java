@@ -57,6 +57,9 @@ final class SaveTask implements QueueTask<List<Supplier<StepRequest.Saved>>> {
     @Override
     public Function<QueueResult, List<Supplier<StepRequest.Saved>>> draft(EntryDraft draft) {
         draft.queue.requireWorkflows();
+        if (!draft.queue.policy().jobs()) {
+            throw notAJob();
+        }
         int[] steps = requests.stream()
                 .mapToInt(request -> draft.add(step(request, draft)))
                 .toArray();
@@ -94,7 +97,7 @@ final class SaveTask implements QueueTask<List<Supplier<StepRequest.Saved>>> {
             throw lost(request);
         }
         if (!job.mark().isJob()) {
-            throw new BrokerException(ErrorCode.INVALID_REQUEST, "Only a job in a job queue can have steps.");
+            throw notAJob();
         }
         JobStep step =
                 fitted ? queue.steps(request.offset(), job).find(request.kind(), request.name(), logOriginMs) : null;
@@ -102,6 +105,10 @@ final class SaveTask implements QueueTask<List<Supplier<StepRequest.Saved>>> {
             throw StepLimits.exceeded(request.kind(), request.name());
         }
         return new StepRequest.Saved(step, job.attempts());
+    }
+
+    private static BrokerException notAJob() {
+        return new BrokerException(ErrorCode.INVALID_REQUEST, "Only a job in a job queue can have steps.");
     }
 
     private static BrokerException lost(StepRequest request) {

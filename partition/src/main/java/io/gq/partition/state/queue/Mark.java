@@ -100,23 +100,28 @@ public record Mark(
     /** Returns the part of this mark that every broker of the cluster can read. */
     public Mark storable(Features features) {
         if (series != null && !features.checkHas(Feature.WORKFLOWS)) {
-            return new Mark(
-                            key == series.key() ? NO_KEY : key,
-                            limited,
-                            priority,
-                            tags,
-                            type,
-                            id,
-                            keyText,
-                            hasOptions,
-                            timed,
-                            batch,
-                            null)
-                    .storable(features);
+            return withoutSeries().storable(features);
         }
         // Without its batch, a job would let the batch end too early.
         boolean details = batch.isEmpty() ? features.has(Feature.JOB_DETAILS) : features.checkHas(Feature.JOB_BATCHES);
         return !timed || details ? this : new Mark(key, limited, priority, tags, type, id, keyText, hasOptions);
+    }
+
+    public Mark withoutSeries() {
+        return series == null
+                ? this
+                : new Mark(
+                        key == series.key() ? NO_KEY : key,
+                        limited,
+                        priority,
+                        tags,
+                        type,
+                        id,
+                        keyText,
+                        hasOptions,
+                        timed,
+                        batch,
+                        null);
     }
 
     Mark withPriority(int other) {
