@@ -1,5 +1,5 @@
-import { invalid } from './checks.js';
-import { type Endpoint, segment } from './endpoint.js';
+import { invalid, segment } from './checks.js';
+import type { Endpoint } from './endpoint.js';
 import type { Enqueuer } from './enqueuer.js';
 import { ignoreNotFound } from './errors.js';
 import type { EnqueuedJob } from './job-handle.js';

@@ -28,6 +28,11 @@ export function checkName(name: string, value: string): string {
   return value;
 }
 
+/** Encodes a user's text as one segment of a path. */
+export function segment(name: string, text: string): string {
+  return encodeURIComponent(checkName(name, text));
+}
+
 /** Rejects a misspelled option, or one of another library, which would otherwise have no effect. */
 export function checkOptions<Options extends object>(options: Options, known: readonly (keyof Options)[]): void {
   for (const name in options) {

@@ -1,4 +1,4 @@
-// The encoding of payloads and results, which the Python and Spring libraries share.
+// The encoding of payloads, results and the values of steps, which the Python and Spring libraries share.
 
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
@@ -7,6 +7,7 @@ import type { Encoder } from './encoder.js';
 import { messageOf, PermanentError } from './errors.js';
 import { isThenable, parse, stringify } from './json.js';
 import type * as wire from './wire.js';
+import { VALUE_BYTES_MAX } from './workflow/limits.js';
 
 export const RESULT_BYTES_MAX = 65_536;
 const REASON_LENGTH_MAX = 500;
@@ -32,6 +33,21 @@ export function completionOf(value: unknown, encoder?: Encoder): Completion {
   } catch (error) {
     return { result_dropped: (messageOf(error) || 'the encoder failed').slice(0, REASON_LENGTH_MAX).toWellFormed() };
   }
+}
+
+/** Encodes the value of a step or signal like a result, but keeps null, and throws instead of dropping the value. */
+export function encodeValue(value: unknown, encoder?: Encoder): string | undefined {
+  const bytes = bytesOf(value);
+  if (bytes && !isUtf8(bytes)) throw invalid('value', value, 'bytes that are valid UTF-8');
+  const json =
+    value === null ? (encoder?.stringify(null) ?? 'null') : toJson('value', bytes?.toString() ?? value, encoder);
+  const size = Buffer.byteLength(json ?? '');
+  if (size > VALUE_BYTES_MAX) throw new RangeError(`value: ${size} bytes (expected: <= ${VALUE_BYTES_MAX})`);
+  return json;
+}
+
+export function decodeValue({ value, value_format }: wire.Step, encoder?: Encoder): unknown {
+  return value_format === 'text' ? (value ?? '') : decodeText(value, encoder);
 }
 
 /** Reads text without a mark, which is JSON if it can be. */

@@ -1,4 +1,4 @@
-import { checkName } from './checks.js';
+import { segment } from './checks.js';
 import type { Encoder } from './encoder.js';
 import { GqError, hasCode } from './errors.js';
 import type { Instrumentation } from './instrumentation.js';
@@ -12,8 +12,6 @@ import type * as wire from './wire.js';
 const PARTITIONS = 6;
 /** Another broker can take a moment to learn of a new queue. */
 const CREATIONS_MAX = 3;
-/** Each request needs a connection, and applications call `Promise.all` on thousands of handles. */
-const JOB_REQUESTS_MAX = 64;
 
 /** One queue's part of the REST API. */
 export class Endpoint {
@@ -22,9 +20,9 @@ export class Endpoint {
   readonly logger: Logger;
   readonly encoder: Encoder | undefined;
   readonly instrumentation: Instrumentation;
-  readonly jobCalls = new Limiter(JOB_REQUESTS_MAX);
+  readonly jobCalls = new Limiter();
   /** Separate, so that long polls delay no other call. */
-  readonly jobWaits = new Limiter(JOB_REQUESTS_MAX);
+  readonly jobWaits = new Limiter();
   /** The workers that lease from the queue, until they have stopped. */
   readonly workers = new Set<{ readonly name: string; stop(): Promise<void> }>();
   readonly #transport: Sender;
@@ -106,11 +104,6 @@ export class Endpoint {
       if (!hasCode(error, 'QUEUE_EXISTS')) throw error;
     }
   }
-}
-
-/** Encodes a user's text as one segment of a path. */
-export function segment(name: string, text: string): string {
-  return encodeURIComponent(checkName(name, text));
 }
 
 /** A list or count that lacks some partitions would be taken for the whole. */

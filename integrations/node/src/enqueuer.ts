@@ -27,6 +27,11 @@ export class Enqueuer {
   async one<Result>(type: string, payload: unknown, options: EnqueueOptions = {}): Promise<EnqueuedJob<Result>> {
     const job = encodeJob(type, payload, options, ENQUEUE_OPTIONS, this.#endpoint.encoder);
     job.id ??= randomUUID(); // before the first attempt, so that a retry cannot store the job twice
+    return this.encoded(job);
+  }
+
+  /** The job must have an id. */
+  encoded<Result>(job: EncodedJob): Promise<EnqueuedJob<Result>> {
     return this.submit(job, () => this.#batcher.add(job));
   }
 

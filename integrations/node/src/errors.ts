@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { checkNumber, YEAR_MS } from './checks.js';
+import type { StepId } from './types.js';
 
 // An application can have several copies of this package, each with its own classes.
 const PERMANENT = Symbol.for('gq-jobs.PermanentError');
@@ -66,6 +67,22 @@ export class Snooze extends Error {
     checkNumber('delayMs', delayMs, 0, YEAR_MS);
     super(`The job is snoozed for ${delayMs} ms.`);
     this.delayMs = Math.ceil(delayMs);
+  }
+}
+
+/**
+ * Unwinds a handler whose job must wait for a sleep, a signal or its children. It is no failure, and extends `Snooze` so
+ * that middleware which lets a snooze pass does the same with it.
+ */
+export class JobWaiting extends Snooze {
+  override name = 'JobWaiting';
+  readonly step: StepId;
+
+  /** @internal */
+  constructor(step: StepId) {
+    super(0);
+    this.message = `The job waits for ${step.kind} '${step.name}'.`;
+    this.step = step;
   }
 }
 

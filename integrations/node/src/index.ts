@@ -6,6 +6,7 @@ export {
   JobCancelledError,
   JobFailedError,
   JobTypeConflictError,
+  JobWaiting,
   PermanentError,
   ResultDroppedError,
   RetryError,
@@ -20,10 +21,11 @@ export { type JobCounts, type ListOptions, Queue } from './queue.js';
 export type { QueueSettings } from './queue-settings.js';
 export { type NewSchedule, type Schedule, Schedules } from './schedules.js';
 export type { QueueOptions, TlsOptions } from './settings.js';
-export type { BatchCounts, BatchStatus, JobState, JobStatus } from './status.js';
+export type { BatchCounts, BatchStatus, JobState, JobStatus, JobStep } from './status.js';
 export { type ClientCredentialsOptions, clientCredentialsGrant } from './tokens/grant.js';
 export type { TokenSource } from './tokens/source.js';
-export type { AnyJobs, JobType, PayloadOf, ResultOf } from './types.js';
+export type { AnyJobs, JobType, PayloadOf, ResultOf, StepId } from './types.js';
 export type { Listener, Middleware, WorkerEvents } from './worker/hooks.js';
 export type { Handlers, Job } from './worker/job.js';
 export { Worker, type WorkerOptions } from './worker/worker.js';
+export type { ChildOptions, Children } from './workflow/steps.js';

@@ -1,5 +1,6 @@
-import { checkInteger, checkOptions, TIMER_MS_MAX } from './checks.js';
-import { type Endpoint, segment } from './endpoint.js';
+import { checkInteger, checkOptions, segment, TIMER_MS_MAX } from './checks.js';
+import { encodeValue } from './codec.js';
+import type { Encoder } from './encoder.js';
 import {
   hasCode,
   ignoreNotFound,
@@ -8,8 +9,32 @@ import {
   ResultDroppedError,
   TimeoutError,
 } from './errors.js';
+import type { Limiter } from './limiter.js';
 import { type JobStatus, statusOf } from './status.js';
 import type * as wire from './wire.js';
+import { checkStepName } from './workflow/limits.js';
+
+/** @internal What a handle needs of its queue, which a child process or thread can provide too. */
+export interface HandleEndpoint {
+  readonly path: string;
+  readonly encoder: Encoder | undefined;
+  readonly jobCalls: Limiter;
+  readonly jobWaits: Limiter;
+  send<Response>(request: HandleRequest): Promise<Response>;
+  deadline(since: number): number;
+}
+
+/** @internal The fields of a transport's `Request` that a handle sets. */
+export interface HandleRequest {
+  method: 'GET' | 'POST';
+  path: string;
+  query: Record<string, string | number | undefined>;
+  body?: string;
+  waitMs?: number;
+  deadline?: number;
+  atMostOnce?: boolean;
+  signal?: AbortSignal;
+}
 
 export interface ResultOptions {
   /** The default is to wait without a limit. A timeout does not affect the job. */
@@ -25,10 +50,10 @@ const CONTENDED_WAIT_MS = 200;
 export class JobHandle<Result = unknown> {
   readonly id: string;
   readonly key: string | undefined;
-  readonly #endpoint: Endpoint;
+  readonly #endpoint: HandleEndpoint;
 
   /** @internal */
-  constructor(endpoint: Endpoint, id: string, key: string | undefined) {
+  constructor(endpoint: HandleEndpoint, id: string, key: string | undefined) {
     this.#endpoint = endpoint;
     this.id = id;
     this.key = key;
@@ -39,7 +64,10 @@ export class JobHandle<Result = unknown> {
     return this.#endpoint.jobCalls.run((since) => this.#get(since, 0)).catch(ignoreNotFound);
   }
 
-  /** Waits until the job has ended. Rejects with `JobFailedError`, `JobCancelledError`, `ResultDroppedError` or `TimeoutError`. */
+  /**
+   * Waits until the job has ended, or the job that has superseded it. Rejects with `JobFailedError`, `JobCancelledError`,
+   * `ResultDroppedError` or `TimeoutError`.
+   */
   async result(options: ResultOptions = {}): Promise<Result> {
     checkOptions(options, ['timeoutMs', 'signal']);
     const { timeoutMs, signal } = options;
@@ -72,23 +100,38 @@ export class JobHandle<Result = unknown> {
     return this.#change('retry', true);
   }
 
-  /** Ends a scheduled job's delay or backoff. */
+  /** Ends a scheduled job's delay, backoff, sleep or debounce wait. */
   runNow(): Promise<void> {
     return this.#change('run-now', true);
   }
 
+  /**
+   * Sends a signal, which the job keeps until its handler calls `waitFor`. Repeating it succeeds. Rejects with the code
+   * `CONFLICT` if the job is delayed or has ended, has the signal with another value, or its wait has timed out.
+   *
+   * @param value up to 64 KB; the default is true
+   */
+  async signal(name: string, value?: unknown): Promise<void> {
+    checkStepName(name);
+    await this.#change('signal', false, JSON.stringify({ name, value: encodeValue(value, this.#endpoint.encoder) }));
+  }
+
   async #awaitResult(signal: AbortSignal): Promise<Result> {
     const { jobWaits } = this.#endpoint;
-    for (;;) {
-      const get = (since: number) => this.#get(since, jobWaits.contended ? CONTENDED_WAIT_MS : WAIT_MS, signal);
+    for (let handle: JobHandle<Result> = this; ; ) {
+      const get = (since: number) => handle.#get(since, jobWaits.contended ? CONTENDED_WAIT_MS : WAIT_MS, signal);
       const job = await jobWaits.run(get, signal);
+      if (job.supersededBy !== undefined) {
+        handle = new JobHandle(this.#endpoint, job.supersededBy, job.key);
+        continue;
+      }
       if (job.resultDropped || job.state === 'ended') {
         const reason = job.resultDroppedReason ? `: ${job.resultDroppedReason}` : "; see its worker's log.";
-        throw new ResultDroppedError(`Job ${this.id} has ended, but its result was not stored${reason}`);
+        throw new ResultDroppedError(`Job ${job.id} has ended, but its result was not stored${reason}`);
       }
       if (job.state === 'completed') return job.result as Result;
-      if (job.state === 'cancelled') throw new JobCancelledError(`Job ${this.id} was cancelled.`);
-      if (job.state === 'dead') throw new JobFailedError(`Job ${this.id} is dead: ${job.history.at(-1)?.text ?? ''}`);
+      if (job.state === 'cancelled') throw new JobCancelledError(`Job ${job.id} was cancelled.`);
+      if (job.state === 'dead') throw new JobFailedError(`Job ${job.id} is dead: ${job.history.at(-1)?.text ?? ''}`);
     }
   }
 
@@ -101,11 +144,11 @@ export class JobHandle<Result = unknown> {
     );
   }
 
-  async #change(action: string, atMostOnce: boolean): Promise<void> {
+  async #change(action: string, atMostOnce: boolean, body?: string): Promise<void> {
     const path = `${this.#path()}/${action}`;
     const query = { key: this.key };
     await this.#endpoint.jobCalls.run((since) =>
-      this.#endpoint.send({ method: 'POST', path, query, atMostOnce, deadline: this.#endpoint.deadline(since) }),
+      this.#endpoint.send({ method: 'POST', path, query, body, atMostOnce, deadline: this.#endpoint.deadline(since) }),
     );
   }
 
@@ -120,7 +163,7 @@ export class EnqueuedJob<Result = unknown> extends JobHandle<Result> {
   readonly created: boolean;
 
   /** @internal */
-  constructor(endpoint: Endpoint, id: string, key: string | undefined, created: boolean) {
+  constructor(endpoint: HandleEndpoint, id: string, key: string | undefined, created: boolean) {
     super(endpoint, id, key);
     this.created = created;
   }

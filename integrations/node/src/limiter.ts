@@ -1,14 +1,13 @@
 import { isOutage } from './errors.js';
 
+/** Each request needs a connection, and applications call `Promise.all` on thousands of handles. */
+const TASKS_MAX = 64;
+
 /** Runs a limited number of tasks at a time, in the order of the calls. */
 export class Limiter {
   readonly #waiting = new Set<() => void>();
-  #free: number;
+  #free = TASKS_MAX;
   #respondedAt = 0;
-
-  constructor(tasksMax: number) {
-    this.#free = tasksMax;
-  }
 
   get contended(): boolean {
     return this.#waiting.size > 0;

@@ -33,6 +33,13 @@ export interface EnqueueOptions extends JobOptions {
   runAt?: Date;
   /** Replaces a cancelled job with the same key and id. */
   replace?: boolean;
+  /**
+   * Supersedes the job with the same key and type that has not started, and waits this long for a newer one. It needs `key`,
+   * and excludes `delayMs` and `runAt`.
+   */
+  debounceMs?: number;
+  /** Ends that wait at the latest this long after the first job of the series. */
+  debounceMaxMs?: number;
 }
 
 /** A job's type and payload, with options. */
@@ -54,7 +61,16 @@ export const JOB_OPTIONS = [
   'batch',
 ] as const;
 /** @internal */
-export const ENQUEUE_OPTIONS = [...JOB_OPTIONS, 'id', 'key', 'delayMs', 'runAt', 'replace'] as const;
+export const ENQUEUE_OPTIONS = [
+  ...JOB_OPTIONS,
+  'id',
+  'key',
+  'delayMs',
+  'runAt',
+  'replace',
+  'debounceMs',
+  'debounceMaxMs',
+] as const;
 
 /** @internal Returns the REST API's form. It checks what JSON would lose, such as NaN, and leaves the rest to the broker. */
 export function encodeJob(
@@ -73,6 +89,7 @@ export function encodeJob(
   checkInteger('delayMs', options.delayMs, 0, YEAR_MS);
   checkInteger('maxAttempts', options.maxAttempts, 1, 2 ** 31 - 1);
   checkInteger('ttlMs', options.ttlMs, 1, YEAR_MS);
+  checkDebounce(options);
   const { runAt, headers } = options;
   if (headers && Symbol.iterator in Object(headers)) throw invalid('headers', headers, 'a plain object');
   if (runAt !== undefined && !(runAt instanceof Date && runAt.getTime() >= 0)) throw invalid('runAt', runAt, 'a Date');
@@ -91,8 +108,22 @@ export function encodeJob(
     headers,
     batch: options.batch,
     replace: options.replace,
+    debounce_ms: options.debounceMs,
+    debounce_max_ms: options.debounceMaxMs,
     ...encodePayload(payload, encoder),
   };
+}
+
+function checkDebounce({ debounceMs, debounceMaxMs, key, delayMs, runAt }: EnqueueOptions): void {
+  if (debounceMs === undefined) {
+    if (debounceMaxMs !== undefined) throw invalid('debounceMs', debounceMs, 'a time, because debounceMaxMs is set');
+    return;
+  }
+  checkInteger('debounceMs', debounceMs, 0, YEAR_MS);
+  checkInteger('debounceMaxMs', debounceMaxMs, debounceMs, YEAR_MS);
+  if (key === undefined) throw invalid('key', key, 'a key, because debounceMs is set');
+  if (delayMs !== undefined) throw invalid('delayMs', delayMs, 'none, because debounceMs is set');
+  if (runAt !== undefined) throw invalid('runAt', runAt, 'none, because debounceMs is set');
 }
 
 function delaysOf(backoffMs: JobOptions['backoffMs']): number[] | undefined {

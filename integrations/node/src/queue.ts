@@ -99,6 +99,12 @@ export class Queue<Jobs = AnyJobs> {
     return new JobHandle(this.#endpoint, checkName('id', id), key);
   }
 
+  /** Sends a signal to a job, like `JobHandle.signal`. */
+  async signal(id: string, name: string, value?: unknown, options: { key?: string } = {}): Promise<void> {
+    checkOptions(options, ['key']);
+    await this.job(id, options.key).signal(name, value);
+  }
+
   /** Refers to a batch without a request. The default name is random. */
   batch(name: string = randomUUID()): Batch<Jobs> {
     return new Batch(this.#endpoint, this.#enqueuer, name);

@@ -1,5 +1,5 @@
-import { checkInteger, YEAR_MS } from './checks.js';
-import { type Endpoint, segment } from './endpoint.js';
+import { checkInteger, segment, YEAR_MS } from './checks.js';
+import type { Endpoint } from './endpoint.js';
 import { ignoreNotFound } from './errors.js';
 import { encodeJob, JOB_OPTIONS, type JobOptions, type NewJob } from './new-job.js';
 import { dateOf } from './status.js';

@@ -1,5 +1,6 @@
-import { decode, decodeResult, decodeText, failWhenRead } from './codec.js';
+import { decode, decodeResult, decodeText, decodeValue, failWhenRead } from './codec.js';
 import type { Encoder } from './encoder.js';
+import type { StepId } from './types.js';
 import type * as wire from './wire.js';
 
 /** `ended` occurs only on a cluster with an unfinished upgrade, which did not keep the job's outcome. */
@@ -23,13 +24,36 @@ export interface JobStatus<Result = unknown> {
   enqueuedAt?: Date;
   startedAt?: Date;
   endedAt?: Date;
-  /** The end of a scheduled job's delay or backoff. */
+  /** The end of a scheduled job's delay, backoff or wait. */
   dueAt?: Date;
   batch?: string;
   /** The batch that a completion job still waits for. */
   afterBatch?: string;
   /** The ended attempts, each with the cause of its failure or with the result. */
   history: { endedAt: Date; worker: string; text: string }[];
+  /** In the order in which they were first stored. Absent in lists, and if the job has none. */
+  steps?: JobStep[];
+  /** The step that a scheduled job waits for. */
+  waitingFor?: JobStep;
+  /** For a debounced job that was cancelled, the id of the job with the same key that runs in its place. */
+  supersededBy?: string;
+  debounceMs?: number;
+  debounceMaxMs?: number;
+}
+
+/** Something that a job's handler has done or waits for, or a signal that the job has received. */
+export interface JobStep extends StepId {
+  /** Children are `starting` until all are enqueued. Only the wait for a signal times out. */
+  state: 'starting' | 'waiting' | 'completed' | 'timed_out';
+  value?: unknown;
+  startedAt: Date;
+  endedAt?: Date;
+  /** Approximately when a sleep or the wait for a signal ends, while it is waiting. */
+  dueAt?: Date;
+  /** The batch of the children. */
+  batch?: string;
+  /** How the children ended. */
+  batchResult?: BatchCounts;
 }
 
 export interface BatchCounts {
@@ -73,6 +97,11 @@ export function statusOf<Result>(job: wire.Job, encoder: Encoder | undefined): J
     batch: job.batch,
     afterBatch: job.after_batch,
     history: job.history.map(({ ended_ms, worker, text }) => ({ endedAt: new Date(ended_ms), worker, text })),
+    steps: job.steps?.map((step) => stepOf(step, encoder)),
+    waitingFor: job.waiting_for && stepOf(job.waiting_for, encoder),
+    supersededBy: job.superseded_by,
+    debounceMs: job.debounce_ms,
+    debounceMaxMs: job.debounce_max_ms,
   };
   try {
     status.payload = decode(job.payload, job.payload_format, encoder);
@@ -85,4 +114,24 @@ export function statusOf<Result>(job: wire.Job, encoder: Encoder | undefined): J
     failWhenRead(status, 'result', error);
   }
   return status;
+}
+
+/** @internal */
+export function stepOf(stored: wire.Step, encoder: Encoder | undefined): JobStep {
+  const step: JobStep = {
+    kind: stored.kind,
+    name: stored.name,
+    state: stored.state,
+    startedAt: new Date(stored.started_ms),
+    endedAt: dateOf(stored.ended_ms),
+    dueAt: dateOf(stored.until_ms),
+    batch: stored.batch,
+    batchResult: stored.batch_result,
+  };
+  try {
+    step.value = decodeValue(stored, encoder);
+  } catch (error) {
+    failWhenRead(step, 'value', error);
+  }
+  return step;
 }

@@ -17,3 +17,9 @@ export type ResultOf<Jobs, Type extends keyof Jobs> = 'result' extends keyof Job
 export type JobArguments<Payload, Options> = undefined extends Payload
   ? [payload?: Payload, options?: Options]
   : [payload: Payload, options?: Options];
+
+/** Identifies a step within its job. */
+export interface StepId {
+  kind: 'step' | 'checkpoint' | 'sleep' | 'signal' | 'children';
+  name: string;
+}

@@ -1,4 +1,4 @@
-// The fields of the REST API's responses that this package reads. contract.ts checks them against openapi.yaml.
+// The fields of the REST API's responses that this package reads, and of the steps that it sends. contract.ts checks them against openapi.yaml.
 
 export interface Problem {
   status: number;
@@ -48,6 +48,46 @@ export interface Job {
   history: { ended_ms: number; worker: string; text: string }[];
   payload?: Bytes;
   payload_format?: 'text' | 'json' | 'bytes';
+  steps?: Step[];
+  waiting_for?: Step;
+  superseded_by?: string;
+  debounce_ms?: number;
+  debounce_max_ms?: number;
+}
+
+export interface BatchResult {
+  batch: string;
+  completed: number;
+  dead: number;
+  cancelled: number;
+}
+
+export interface Step {
+  kind: 'step' | 'checkpoint' | 'sleep' | 'signal' | 'children';
+  name: string;
+  state: 'starting' | 'waiting' | 'completed' | 'timed_out';
+  value?: string;
+  value_format?: 'text';
+  started_ms: number;
+  ended_ms?: number;
+  until_ms?: number;
+  batch?: string;
+  batch_result?: BatchResult;
+}
+
+export interface NewStep {
+  kind: Step['kind'];
+  name: string;
+  value?: string;
+  duration_ms?: number;
+  timeout_ms?: number;
+  enqueued?: boolean;
+}
+
+export interface SavedStep {
+  error?: Problem;
+  step?: Step;
+  attempt?: number;
 }
 
 export interface Batch {
@@ -103,7 +143,8 @@ export interface Lease {
   type?: string;
   timeout_ms?: number;
   batch?: string;
-  batch_result?: { batch: string; completed: number; dead: number; cancelled: number };
+  batch_result?: BatchResult;
+  steps?: Step[];
   record: { partition: number; offset: number; key?: Bytes; value?: Bytes; headers: { name: string; value?: Bytes }[] };
 }
 

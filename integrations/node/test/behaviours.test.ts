@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { JobTypeConflictError, PermanentError, RetryError, Snooze } from 'gq-jobs';
-import { newQueue, recordEvents, URL, useBroker } from './support/broker.js';
+import { type Job, JobTypeConflictError, PermanentError, type Queue, RetryError, Snooze } from 'gq-jobs';
+import { TestQueue } from 'gq-jobs/testing';
+import { newQueue, QUEUES, recordEvents, URL, useBroker, waitingFor } from './support/broker.js';
 import { eventually, HOME } from './support/processes.js';
 
 interface AttemptRow {
@@ -18,9 +19,24 @@ interface AttemptRow {
   dropped?: string;
 }
 
-const TABLE: { attempts: AttemptRow[]; payloads: { format: string; data: string }[] } = JSON.parse(
-  readFileSync(`${HOME}/integrations/behaviours.json`, 'utf8'),
-);
+type Operation =
+  | { step: string; bytes?: number }
+  | { fail: number }
+  | { count: string }
+  | { sleep: string; ms: number }
+  | { wait: string; ms: number; catch?: boolean }
+  | { send: string; value: string }
+  | { children: string; jobs: string[] };
+
+interface WorkflowRow extends Pick<AttemptRow, 'name' | 'options' | 'events' | 'state' | 'result' | 'cause'> {
+  program: Operation[];
+  ran: string[];
+  signal?: { name: string; value: string };
+  retry?: boolean;
+}
+
+const TABLE: { attempts: AttemptRow[]; workflows: WorkflowRow[]; payloads: { format: string; data: string }[] } =
+  JSON.parse(readFileSync(`${HOME}/integrations/behaviours.json`, 'utf8'));
 const HOUR_MS = 3_600_000;
 const FAILURES: Record<string, Error> = {
   fail: new RangeError('out of stock'),
@@ -34,6 +50,50 @@ function describePayload(payload: unknown): string {
   if (Buffer.isBuffer(payload)) return `bytes ${payload}`;
   if (typeof payload === 'string') return `text ${payload}`;
   return `json ${typeof payload === 'bigint' ? payload : JSON.stringify(payload)}`;
+}
+
+/** Returns a handler that runs the program, and adds the names of the steps whose functions run to the list. */
+function interpreter(queue: Queue, program: Operation[], ran: string[]): (job: Job) => Promise<string> {
+  const failed = new Set<number>();
+  return async (job) => {
+    const outputs: unknown[] = [];
+    for (const operation of program) {
+      if ('step' in operation) {
+        const { step, bytes } = operation;
+        const value = await job.step(step, () => ran.push(step) && (bytes ? 'x'.repeat(bytes) : RESULTS.return));
+        if (!bytes) outputs.push(textOf(value));
+      } else if ('fail' in operation) {
+        if (failed.has(operation.fail)) continue;
+        failed.add(operation.fail);
+        throw FAILURES.fail;
+      } else if ('count' in operation) {
+        await job.setCheckpoint(operation.count, job.checkpoint(operation.count, 0) + 1);
+        outputs.push(job.checkpoint(operation.count));
+      } else if ('sleep' in operation) {
+        await job.sleep(operation.sleep, operation.ms);
+      } else if ('wait' in operation) {
+        try {
+          outputs.push(textOf((await job.waitFor(operation.wait, { timeoutMs: operation.ms })) ?? 'timeout'));
+        } catch (error) {
+          if (operation.catch) return 'caught';
+          throw error;
+        }
+      } else if ('send' in operation) {
+        await queue.signal(job.id, operation.send, operation.value);
+      } else {
+        const children = operation.jobs.map((payload) => ({ type: 'child', payload }));
+        const { completed, dead, cancelled } = await job.children(operation.children, children);
+        outputs.push(`${completed}/${dead}/${cancelled}`);
+      }
+    }
+    return outputs.join();
+  };
+}
+
+/** Joining the outputs would hide that a text has become a number. */
+function textOf(value: unknown): string {
+  assert.ok(typeof value === 'string');
+  return value;
 }
 
 describe('the behaviours that all libraries share', { concurrency: 4 }, () => {
@@ -82,6 +142,41 @@ describe('the behaviours that all libraries share', { concurrency: 4 }, () => {
       assert.match(status?.resultDroppedReason ?? '', new RegExp(row.dropped ?? '^$'));
       await assert.rejects(queue.enqueue('other', undefined, { id: job.id }), JobTypeConflictError);
     });
+  }
+
+  for (const [kind, create] of QUEUES) {
+    for (const { options = {}, ...row } of TABLE.workflows) {
+      test(`${row.name}, on ${kind}`, async (t) => {
+        const queue = await create(t);
+        await queue.configure({ retryFirstMs: HOUR_MS, retryMaxMs: HOUR_MS });
+        const [ran, events]: [string[], string[]] = [[], []];
+        const worker = queue.work({
+          t: interpreter(queue, row.program, ran),
+          child: ({ payload }) => (payload in FAILURES ? Promise.reject(FAILURES[payload]) : RESULTS[payload]),
+        });
+        for (const event of ['completed', 'failed', 'snoozed', 'waiting', 'released'] as const) {
+          worker.on(event, (...[job]) => job.type === 't' && events.push(event));
+        }
+        const job = await queue.enqueue('t', undefined, {
+          backoffMs: options.backoff_ms,
+          maxAttempts: options.max_attempts,
+        });
+        if (row.signal) {
+          await waitingFor(job, row.signal.name);
+          await job.signal(row.signal.name, row.signal.value);
+        }
+        if (row.retry) {
+          await assert.rejects(job.result());
+          await eventually(() => job.retry().then(() => true));
+        }
+        if (queue instanceof TestQueue) await queue.drain({ forMs: 1_000 });
+        await job.result().catch(() => {});
+
+        const status = await job.status();
+        assert.deepEqual([status?.state, events, ran, status?.result], [row.state, row.events, row.ran, row.result]);
+        assert.match(status?.history.at(-1)?.text ?? '', new RegExp(row.cause ?? ''));
+      });
+    }
   }
 
   test('a payload keeps its format', async (t) => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { collect, connect, range, rest } from './support/broker.js';
+import { writeFileSync } from 'node:fs';
+import { collect, connect, range, rest, waitingFor } from './support/broker.js';
 import { leaderOf, urlOf, withCluster } from './support/cluster.js';
 import { slow } from './support/marks.js';
 import { eventually, spawnWorker } from './support/processes.js';
@@ -64,6 +65,43 @@ slow('every acknowledged job ends with its result while a leader and a worker ar
     });
     const fresh = connect(t, 'drill-new', { urls, retryForMs: 2_000 });
     await assert.rejects(fresh.enqueue('double', 1), { retriable: true, message: /replicas: 3/ });
+    await queue.close();
+  });
+});
+
+slow("workflows keep their steps and waits while their worker and their partition's leader are killed", async (t) => {
+  await withCluster(async () => {
+    await rest('PUT', '/queues/orders', { jobs: true, partitions: 1, settings: { lease_ms: 4_000 } });
+    const { urls, kill } = await leaderOf('orders');
+    const queue = connect(t, 'orders', { urls, retryForMs: 90_000 });
+    const victim = spawnWorker(urls, 'orders', { concurrency: 4 });
+    t.after(() => victim.kill());
+
+    // One workflow is parked when both die, and the other is in the middle of a step.
+    writeFileSync('parked.paid', '');
+    const parked = await queue.enqueue('order', 'parked.paid', { id: 'parked' });
+    await waitingFor(parked, 'approval');
+    const running = await queue.enqueue('order', 'running.paid', { id: 'running' });
+    await victim.printed('ran running pay');
+    const reserved = await Promise.all([parked, running].map(async (job) => (await job.status())?.steps?.[0]?.value));
+    kill();
+    await victim.kill();
+
+    writeFileSync('running.paid', '');
+    const survivor = spawnWorker(urls, 'orders', { concurrency: 4 });
+    t.after(() => survivor.kill());
+    for (const [index, job] of [parked, running].entries()) {
+      await job.signal('approval', job.id);
+      const { values, parts, approval } = await job.result({ timeoutMs: 120_000 });
+      assert.deepEqual([values[0], parts, approval], [reserved[index], [2, 4, 6], job.id]);
+    }
+    await survivor.kill('SIGTERM');
+    assert.deepEqual(survivor.stdout.match(/^ran .*/gm)?.sort(), [
+      'ran parked ship',
+      'ran running pay',
+      'ran running ship',
+    ]);
+    assert.equal((await collect(queue.list({ type: 'double' }))).length, 6);
     await queue.close();
   });
 });

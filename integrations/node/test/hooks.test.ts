@@ -175,6 +175,23 @@ describe('the hooks of an attempt', { concurrency: 4 }, () => {
     assert.deepEqual(headers, { tenant: 'acme' });
   });
 
+  test('show no error for a wait, and continue in the children of a handler in a process', async (t) => {
+    const { queue, spans } = await tracedQueue(t);
+    queue.work(new URL('./support/workflows.js', import.meta.url), { concurrency: 1 });
+    const job = await queue.enqueue('publish', `${queue.name}.notes`);
+    await job.signal('approval');
+    await job.result();
+    const of = (type: string) => spans('process').filter((span) => span.attributes['messaging.gq.job.type'] === type);
+    assert.deepEqual(
+      of('publish').map(({ status }) => status.code),
+      range(3).map(() => SpanStatusCode.UNSET),
+    );
+    assert.deepEqual(
+      of('square').map((span) => span.spanContext().traceId),
+      range(3).map(() => spans('send')[0]?.spanContext().traceId),
+    );
+  });
+
   test("link to the sender's trace, and end the spans of a hung attempt and a rejected job", async (t) => {
     const { queue, spans } = await tracedQueue(t, true);
     const finish = gate();

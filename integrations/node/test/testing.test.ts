@@ -1,18 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { describe, type TestContext, test } from 'node:test';
+import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Job, JobCancelledError, PermanentError, type Queue, Snooze } from 'gq-jobs';
-import { buildJob, TestQueue } from 'gq-jobs/testing';
-import { collect, gate, newQueue, recordEvents, useBroker } from './support/broker.js';
+import { type Job, JobCancelledError, JobWaiting, PermanentError, type Queue, Snooze } from 'gq-jobs';
+import { buildJob } from 'gq-jobs/testing';
+import { collect, gate, newQueue, recordEvents, testQueue, useBroker } from './support/broker.js';
 
 const HOUR_MS = 3_600_000;
-
-function testQueue(t: TestContext): TestQueue {
-  const queue = new TestQueue('jobs', { logger: { info() {}, warn() {} } });
-  t.after(() => queue.close());
-  return queue;
-}
 
 /** Returns what an application observes of a queue. */
 async function observe(queue: Queue): Promise<unknown[]> {
@@ -88,6 +82,55 @@ describe('the testing module', () => {
     job.abort();
     assert.ok(signal.reason instanceof JobCancelledError);
     assert.throws(() => buildJob({ payload: new Map() }), /payload: Map/);
+  });
+
+  test('builds a job with preset steps, signals and children', async () => {
+    const publish = async (job: Job) => {
+      const files = await job.step('list', () => ['listed']);
+      await job.sleep('pause', HOUR_MS);
+      await job.setCheckpoint('cursor', job.checkpoint('cursor', 0) + 1);
+      const resized = await job.children(
+        'resize',
+        files.map((payload) => ({ type: 'resize', payload, key: payload })),
+      );
+      const results = await Promise.all(resized.jobs.map((child) => child.result().catch((error) => error.name)));
+      return [results, resized.dead, await job.waitFor('approval', { timeoutMs: HOUR_MS })];
+    };
+    const fresh = buildJob();
+    await assert.rejects(publish(fresh), { name: 'JobWaiting', step: { kind: 'children', name: 'resize' } });
+    assert.deepEqual(
+      fresh.enqueued.map(({ type, payload }) => [type, payload]),
+      [['resize', 'listed']],
+    );
+
+    const presets = { steps: { list: ['a', 'b'] }, checkpoints: { cursor: 7 }, children: { resize: [1, new Error()] } };
+    const approved = buildJob({ ...presets, signals: { approval: 'yes' } });
+    assert.deepEqual(await publish(approved), [[1, 'JobFailedError'], 1, 'yes']);
+    assert.equal(approved.steps.find(({ name }) => name === 'cursor')?.value, 8);
+    assert.equal((await publish(buildJob({ ...presets, timedOut: ['approval'] })))[2], undefined);
+    await assert.rejects(publish(buildJob(presets)), JobWaiting);
+    await assert.rejects(publish(buildJob({ children: { resize: [] } })), /0 outcomes \(expected: 1\)/);
+    const aborted = buildJob();
+    aborted.abort();
+    await assert.rejects(publish(aborted), JobCancelledError);
+  });
+
+  test('skips sleeps, but times out the wait for a signal only on request', async (t) => {
+    const queue = testQueue(t);
+    queue.work({
+      waits: async ({ waitFor }) => (await waitFor('approval', { timeoutMs: HOUR_MS })) ?? 'timeout',
+      sleeps: ({ sleep }) => sleep('day', 24 * HOUR_MS),
+    });
+    const states = () => queue.jobs.map(({ waitingFor, state, result }) => waitingFor?.name ?? result ?? state);
+    const [signalled] = await queue.enqueueMany([{ type: 'waits' }, { type: 'waits' }, { type: 'sleeps' }]);
+    await queue.drain();
+    assert.deepEqual(states(), ['approval', 'approval', 'completed']);
+    await signalled?.signal('approval');
+    await queue.enqueue('waits');
+    await queue.drain({ forMs: HOUR_MS - 1 });
+    assert.deepEqual(states(), [true, 'timeout', 'completed', 'approval']);
+    await queue.drain({ forMs: 1 });
+    assert.equal(states()[3], 'timeout');
   });
 
   test('records jobs with their options, and runs none without a worker', async (t) => {

@@ -8,9 +8,11 @@ import type { Encoder } from '../encoder.js';
 import { LocalHandlers } from '../worker/handlers.js';
 import { type Middleware, overtakenError, wrap } from '../worker/hooks.js';
 import { RunningJob } from '../worker/running-job.js';
+import { Workflow } from '../workflow/workflow.js';
 import { endWithParent } from './orphan.js';
 import { pack, unpack } from './packed-error.js';
 import { type FromChild, IN_CHILD, type ToChild } from './protocol.js';
+import { RemoteHost } from './remote-host.js';
 
 const PROGRESS_WINDOW_MS = 100;
 const PROGRESS_BURST = 10;
@@ -18,6 +20,7 @@ const PROGRESS_BURST = 10;
 const [moduleUrl = '', parentPid] = process.argv.splice(2);
 const inbox: { on(event: 'message', listener: (message: ToChild) => void): unknown } = parentPort ?? process;
 let controller = new AbortController();
+let host: RemoteHost | undefined;
 
 /** Resolves once the message has left, so that it arrives even if the process dies next. */
 function send(message: FromChild): Promise<unknown> {
@@ -73,20 +76,28 @@ async function main(): Promise<void> {
     const { handlers, middleware, ...loaded } = await loading;
     const encoder = encodes ? loaded.encoder : undefined;
     await send({ gq: 'started' });
+    const counted = (attempt: number) => {
+      job.attempt = attempt;
+    };
+    host = new RemoteHost(queue, encoder, { signal, send, counted });
+    const workflow = new Workflow(host, item.steps);
+    const job = new RunningJob({ name: queue, encoder }, item, { signal, workflow, report });
     try {
-      const job = new RunningJob({ name: queue, encoder }, item, { signal, report });
-      const handler = async () => handlers.run({ job });
-      const call = () => wrap(middleware, job, handler, () => controller.abort(overtakenError()));
+      const handler = () => workflow.run(() => handlers.run({ job }));
+      const call = () => workflow.run(() => wrap(middleware, job, handler, () => controller.abort(overtakenError())));
       const result = await new AsyncResource('gq.job').runInAsyncScope(call);
       void send({ gq: 'returned', completion: completionOf(result, encoder) });
     } catch (error) {
-      void send({ gq: 'threw', error: pack(error) });
+      void send({ gq: 'threw', error: pack(error), halted: workflow.haltedBy(error) });
     }
+    workflow.close();
+    host.close();
     close();
   };
   inbox.on('message', (message: ToChild) => {
     if (message.gq === 'run') void run(message);
     else if (message.gq === 'abort') controller.abort(unpack(message.reason));
+    else if (message.gq === 'reply') host?.receive(message);
     else process.exit(0);
   });
   const { handlers, encoder } = await loading;

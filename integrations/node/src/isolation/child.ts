@@ -1,8 +1,9 @@
+import { AsyncResource } from 'node:async_hooks';
 import type { Completion } from '../codec.js';
 import type { Logger } from '../logger.js';
 import { type Attempt, GRACE_MS } from '../worker/attempt.js';
 import { pack, unpack } from './packed-error.js';
-import type { FromChild } from './protocol.js';
+import type { Call, FromChild } from './protocol.js';
 import { type Spawned, spawnProcess, spawnThread } from './spawn.js';
 
 export interface ChildSettings {
@@ -14,8 +15,10 @@ export interface ChildSettings {
   logger: Logger;
 }
 
-interface Call {
+interface Run {
   attempt: Attempt;
+  /** The async context inside the worker's middleware, in which instrumentation finds the attempt's trace. */
+  context: AsyncResource;
   resolve(completion: Completion | undefined): void;
   reject(error: unknown): void;
 }
@@ -33,7 +36,7 @@ export class Child {
   readonly #settings: ChildSettings;
   readonly #onReady: (types: readonly string[]) => void;
   readonly #spawned: Spawned;
-  #call: Call | undefined;
+  #run: Run | undefined;
   #crash: Error | undefined;
   #killer: NodeJS.Timeout | undefined;
   #onStuck = () => {};
@@ -55,7 +58,7 @@ export class Child {
   }
 
   get busy(): boolean {
-    return this.#call !== undefined;
+    return this.#run !== undefined;
   }
 
   /** Whether it was told to end. */
@@ -79,7 +82,7 @@ export class Child {
       item: lease.item,
     });
     return new Promise<Completion | undefined>((resolve, reject) => {
-      this.#call = { attempt, resolve, reject };
+      this.#run = { attempt, context: new AsyncResource('gq.job'), resolve, reject };
     }).finally(() => signal.removeEventListener('abort', abort));
   }
 
@@ -98,7 +101,7 @@ export class Child {
   }
 
   #receive(message: FromChild): void {
-    const call = this.#call;
+    const run = this.#run;
     switch (message?.gq) {
       case 'ready':
         if (this.#settings.encodes && !message.encodes) {
@@ -114,10 +117,13 @@ export class Child {
         break;
       case 'started':
         this.used = true;
-        if (call) call.attempt.waitingSince = undefined;
+        if (run) run.attempt.waitingSince = undefined;
         break;
       case 'progress':
-        call?.attempt.report(message.progress);
+        run?.attempt.report(message.progress);
+        break;
+      case 'call':
+        if (run) void this.#serve(run, message.id, message.call);
         break;
       case 'crashing':
         this.#crash = unpack(message.error);
@@ -129,9 +135,18 @@ export class Child {
           this.stop();
           return;
         }
-        this.#call = undefined;
-        if (message.gq === 'returned') call?.resolve(message.completion);
-        else call?.reject(unpack(message.error));
+        this.#run = undefined;
+        if (message.gq === 'returned') run?.resolve(message.completion);
+        else run?.reject(message.halted ? run.attempt.workflow.halt(unpack(message.error)) : unpack(message.error));
+    }
+  }
+
+  async #serve({ attempt, context }: Run, id: number, call: Call): Promise<void> {
+    try {
+      const value = await context.runInAsyncScope(perform, undefined, attempt, call);
+      this.#spawned.send({ gq: 'reply', id, value });
+    } catch (error) {
+      this.#spawned.send({ gq: 'reply', id, error: pack(error) });
     }
   }
 
@@ -140,10 +155,15 @@ export class Child {
     clearTimeout(this.#killer);
     const error = new Error(`The ${this.#settings.isolation} of the handlers ${description}.`, { cause: this.#crash });
     error.stack = String(error); // the frames would be this package's, not the handler's
-    const call = this.#call;
-    if (call?.attempt.signal.aborted) call.reject(call.attempt.signal.reason);
-    else if (call?.attempt.waitingSince !== undefined) call.resolve(undefined);
-    else call?.reject(error);
+    const run = this.#run;
+    if (run?.attempt.signal.aborted) run.reject(run.attempt.signal.reason);
+    else if (run?.attempt.waitingSince !== undefined) run.resolve(undefined);
+    else run?.reject(error);
     return error;
   }
+}
+
+async function perform(attempt: Attempt, call: Call): Promise<unknown> {
+  if ('step' in call) return { step: await attempt.save(call.step), attempt: attempt.job.attempt };
+  return 'children' in call ? attempt.enqueue(call.children) : attempt.endpoint.send(call.request);
 }

@@ -3,7 +3,7 @@ import { GqError } from '../errors.js';
 import type { EncodedJob } from '../new-job.js';
 import type { Request, Sender } from '../transport.js';
 import type * as wire from '../wire.js';
-import { type LeaseRequest, type SettlementRequest, Store } from './store.js';
+import { type LeaseRequest, type SettlementRequest, type StepRequest, Store } from './store.js';
 import type { StoredJob } from './stored-job.js';
 
 type StoredSchedule = wire.Schedule & { job: EncodedJob };
@@ -63,9 +63,9 @@ export class MemoryBroker implements Sender {
     });
   }
 
-  advanceTo(time: number): void {
+  advanceTo(time: number, timesOut = false): void {
     this.#movedAt = performance.now();
-    this.store.advanceTo(time);
+    this.store.advanceTo(time, timesOut);
     this.#notify();
   }
 
@@ -88,8 +88,11 @@ export class MemoryBroker implements Sender {
         return { items: sent.items.map((job: EncodedJob) => store.enqueue(job)) };
       case 'settlements':
         return { items: sent.items.map((item: SettlementRequest) => store.settle(item, format)) };
+      case 'steps':
+        return { items: sent.items.map((item: StepRequest) => store.save(item)) };
       case 'jobs':
         if (!name) return this.#list(query);
+        if (action === 'signal') return store.find(name, query.key).signal(sent.name, sent.value ?? 'true', store.now);
         return action ? this.#change(store.find(name, query.key), action) : this.#await(name, query);
       case 'batches':
         return action ? store.enqueue({ ...sent, id: `${name}@completion` }, name) : this.#batch(name);
@@ -116,7 +119,9 @@ export class MemoryBroker implements Sender {
     if (wait_ms && job.open) {
       await nextTurn();
       const stalled = this.store.busy && performance.now() - this.#movedAt >= STALL_MS;
-      const dueAt = job.state === 'scheduled' && (stalled || this.idle) ? this.store.nextDueAt : Infinity;
+      // A debounced job is pending while its predecessor is delayed.
+      const delayed = job.state === 'scheduled' || (job.state === 'pending' && job.series !== undefined);
+      const dueAt = delayed && (stalled || this.idle) ? this.store.nextDueAt : Infinity;
       if (dueAt < Infinity) this.advanceTo(dueAt);
       else if (job.open) await this.changed();
     }
@@ -127,14 +132,15 @@ export class MemoryBroker implements Sender {
     const { now } = this.store;
     if (action === 'cancel' && job.open) job.end('cancelled', now);
     else if (action === 'retry' && job.state === 'dead') job.retry(now);
-    else if (action === 'run-now' && job.state === 'scheduled' && job.afterBatch === undefined) job.delay(0, now);
-    else throw new GqError('CONFLICT', `The job ${job.id} is ${job.state}.`, { status: 409 });
+    else if (action !== 'run-now' || !job.runNow(now)) {
+      throw new GqError('CONFLICT', `The job ${job.id} is ${job.state}.`, { status: 409 });
+    }
   }
 
   #list({ order, ...filters }: NonNullable<Request['query']>): wire.Page<wire.Job> {
     const names = (['state', 'type', 'key', 'batch'] as const).filter((name) => filters[name] !== undefined);
     const items = this.store.jobs
-      .map((job) => ({ ...job.status(), payload: undefined, payload_format: undefined }))
+      .map((job) => ({ ...job.status(), payload: undefined, payload_format: undefined, steps: undefined }))
       .filter((job) => names.every((name) => job[name] === filters[name]));
     return { items: order === 'newest' ? items.reverse() : items };
   }

@@ -13,6 +13,8 @@ export interface LeaseRequest {
 
 export type SettlementRequest = { lease: string } & (Settlement | { extend: { progress?: string } });
 
+export type StepRequest = { lease: string } & wire.NewStep;
+
 const LEASE_LOST: wire.Problem = {
   status: 409,
   name: 'LEASE_LOST',
@@ -26,6 +28,8 @@ export class Store {
   readonly settings = { ...DEFAULT_SETTINGS };
   readonly #jobs = new Map<string, StoredJob>();
   readonly #leased = new Map<string, StoredJob>();
+  /** The latest job of each debounced series, and when the series began. */
+  readonly #series = new Map<string, { latest: StoredJob; firstAt: number }>();
   #now = Date.now();
 
   get now(): number {
@@ -37,9 +41,14 @@ export class Store {
     return [...this.#jobs.values()];
   }
 
-  /** The end of the next delay, or Infinity. */
+  /** The end of the next delay or sleep, or Infinity. */
   get nextDueAt(): number {
-    return this.jobs.reduce((at, job) => (job.state === 'scheduled' ? Math.min(at, job.dueAt) : at), Infinity);
+    return earliest(this.jobs.filter((job) => job.waitingFor?.kind !== 'signal'));
+  }
+
+  /** Like `nextDueAt`, but also considers the timeouts of waits for signals. */
+  get nextDeadline(): number {
+    return earliest(this.jobs);
   }
 
   enqueue(request: EncodedJob, afterBatch?: string): wire.Enqueued {
@@ -51,6 +60,7 @@ export class Store {
       return { id: job.id, created: false, known_type: type === request.type ? undefined : type };
     }
     this.#jobs.set(identity, job);
+    if (job.series !== undefined) this.#debounce(job, job.series);
     if (afterBatch !== undefined) {
       job.afterBatch = afterBatch;
       job.delay(Infinity, this.#now);
@@ -75,13 +85,20 @@ export class Store {
     return { name, open, completed: count('completed'), dead: count('dead'), cancelled: count('cancelled') };
   }
 
+  resultOf(batch: string): wire.BatchResult {
+    const { completed, dead, cancelled } = this.batch(batch);
+    return { batch, completed, dead, cancelled };
+  }
+
   /** Returns the jobs that the worker would receive next. */
   available({ types, tags = [], max }: LeaseRequest): StoredJob[] {
     this.#completeBatches();
     if (this.settings.paused) return [];
+    const running = new Set(this.jobs.filter((job) => job.open && job.started).map((job) => job.series));
     return this.jobs
       .filter(({ state, request }) => state === 'pending' && types.includes(request.type))
       .filter(({ request }) => (request.tags ?? []).every((tag) => tags.includes(tag)))
+      .filter(({ series, started }) => series === undefined || started || !running.has(series))
       .sort((a, b) => (b.request.priority ?? 0) - (a.request.priority ?? 0))
       .slice(0, max);
   }
@@ -111,19 +128,56 @@ export class Store {
     return {};
   }
 
-  advanceTo(time: number): void {
-    this.#now = time;
-    for (const job of this.jobs) {
-      job.expire(time);
-      if (job.state === 'scheduled' && job.dueAt <= time) job.state = 'pending';
+  save({ lease, ...request }: StepRequest): wire.SavedStep {
+    const job = this.#leased.get(lease);
+    if (job?.state !== 'in_flight') return { error: LEASE_LOST };
+    try {
+      return job.save(request, this.#now);
+    } catch (error) {
+      if (!(error instanceof GqError)) throw error;
+      return { error: { ...LEASE_LOST, status: error.status ?? 400, name: error.code, detail: error.message } };
     }
   }
 
-  #completeBatches(): void {
+  /** @param timesOut whether waits for signals may time out, which only a test's explicit request lets them do */
+  advanceTo(time: number, timesOut: boolean): void {
+    this.#now = time;
     for (const job of this.jobs) {
-      if (job.afterBatch === undefined || !job.open) continue;
-      const { name, open, ...counts } = this.batch(job.afterBatch);
-      if (open === 0) job.follow({ batch: name, ...counts }, this.#now);
+      job.expire(time);
+      job.steps.expire('sleep', time);
+      if (timesOut) job.steps.expire('signal', time);
+      if (job.waitingFor) job.wake(time);
+      else if (job.state === 'scheduled' && job.dueAt <= time) job.state = 'pending';
     }
   }
+
+  #debounce(job: StoredJob, name: string): void {
+    const { debounce_ms = 0, debounce_max_ms = Infinity } = job.request;
+    const series = this.#series.get(name);
+    const waiting = series?.latest.open && !series.latest.started ? series : undefined;
+    const firstAt = waiting?.firstAt ?? this.#now;
+    waiting?.latest.supersede(job.id, this.#now);
+    this.#series.set(name, { latest: job, firstAt });
+    job.delay(Math.min(debounce_ms, firstAt + debounce_max_ms - this.#now), this.#now);
+  }
+
+  #completeBatches(): void {
+    const open = this.jobs.filter((job) => job.open);
+    const unfinished = new Set(open.map(({ request }) => request.batch));
+    const ended = (batch: string | undefined): batch is string => batch !== undefined && !unfinished.has(batch);
+    for (const job of open) {
+      if (ended(job.afterBatch)) job.follow(this.resultOf(job.afterBatch), this.#now);
+      // A broker also takes a moment, so a parent always waits, even for an empty list.
+      if (job.state === 'in_flight') continue;
+      for (const step of job.steps.all) {
+        if (step.state !== 'waiting' || !ended(step.batch)) continue;
+        job.steps.end(step, this.#now, { batch_result: this.resultOf(step.batch) });
+        job.wake(this.#now);
+      }
+    }
+  }
+}
+
+function earliest(jobs: StoredJob[]): number {
+  return jobs.reduce((at, job) => (job.state === 'scheduled' ? Math.min(at, job.dueAt) : at), Infinity);
 }

@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { GqError } from '../errors.js';
 import type { EncodedJob } from '../new-job.js';
 import type * as wire from '../wire.js';
 import type { Settlement } from '../worker/settler.js';
+import { StoredSteps } from './stored-steps.js';
 
 /** Those of a new queue on a broker. */
 export const DEFAULT_SETTINGS: Required<wire.QueueSettings> = {
@@ -33,6 +35,14 @@ export class StoredJob {
   /** Identifies the current lease. */
   token = '';
   progress: string | undefined;
+  readonly steps = new StoredSteps();
+  /** The same for the debounced jobs that supersede each other. */
+  series: string | undefined;
+  /** The waiting step that the handler has saved last, for which the job is parked once its lease is released. */
+  #awaited: wire.Step | undefined;
+  #supersededBy: string | undefined;
+  /** The end of the delay with which the job was enqueued. */
+  #delayedUntil: number;
   #expiresAt: number;
   #attempts = 0;
   #batchResult: wire.Lease['batch_result'];
@@ -48,11 +58,22 @@ export class StoredJob {
     this.dueAt = request.run_at_ms ?? now + (request.delay_ms ?? 0);
     this.state = this.dueAt > now ? 'scheduled' : 'pending';
     this.#expiresAt = this.dueAt + (request.ttl_ms ?? Infinity);
+    this.#delayedUntil = this.dueAt;
     this.#times = { enqueued_ms: now };
+    this.series = request.debounce_ms === undefined ? undefined : JSON.stringify([this.key, request.type]);
   }
 
   get open(): boolean {
     return this.state === 'scheduled' || this.state === 'pending' || this.state === 'in_flight';
+  }
+
+  get started(): boolean {
+    return this.#times.started_ms !== undefined;
+  }
+
+  /** The step for which the job is parked. */
+  get waitingFor(): wire.Step | undefined {
+    return this.state === 'scheduled' ? this.#awaited : undefined;
   }
 
   start(worker: string, now: number): wire.Lease {
@@ -65,10 +86,13 @@ export class StoredJob {
   }
 
   settle(settlement: Settlement, format: 'text' | undefined, settings: typeof DEFAULT_SETTINGS, now: number): void {
+    const awaited = this.#awaited;
+    this.#awaited = undefined;
     this.progress = undefined;
     if ('release' in settlement) {
       this.#attempts--;
-      this.delay(settlement.release.delay_ms ?? 0, now);
+      if (awaited) this.#park(awaited, now);
+      else this.delay(settlement.release.delay_ms ?? 0, now);
     } else if ('complete' in settlement) {
       const { complete } = settlement;
       this.#completion =
@@ -84,6 +108,49 @@ export class StoredJob {
         this.delay(delay_ms ?? this.#backoffMs(settings), now);
       else this.end('dead', now);
     }
+  }
+
+  save(request: wire.NewStep, now: number): wire.SavedStep {
+    const { size } = this.steps;
+    const step = this.steps.save(request, now);
+    if (this.steps.size > size) this.#attempts = 1;
+    if (step.state === 'waiting') this.#awaited = step;
+    return { step, attempt: this.#attempts };
+  }
+
+  signal(name: string, value: string, now: number): void {
+    const repeated = this.steps.get({ kind: 'signal', name })?.value === value;
+    const delayed = this.afterBatch !== undefined || now < this.#delayedUntil;
+    if (!repeated && (delayed || !this.open)) {
+      throw new GqError('CONFLICT', `The job ${this.id} is ${this.open ? 'delayed' : this.state}.`, { status: 409 });
+    }
+    this.steps.signal(name, value, now);
+    this.wake(now);
+  }
+
+  /** Lets a parked job continue if its step has ended. */
+  wake(now: number): void {
+    const step = this.waitingFor;
+    if (!step || this.steps.get(step)?.state === 'waiting') return;
+    this.#awaited = undefined;
+    this.delay(0, now);
+  }
+
+  /** Returns false if the job waits for something other than time. */
+  runNow(now: number): boolean {
+    const step = this.waitingFor;
+    if (this.state !== 'scheduled' || this.afterBatch !== undefined || (step && step.kind !== 'sleep')) return false;
+    if (step) this.steps.end(step, now);
+    this.#awaited = undefined;
+    this.#delayedUntil = now;
+    this.delay(0, now);
+    return true;
+  }
+
+  supersede(id: string, now: number): void {
+    this.#supersededBy = id;
+    this.#record(`superseded by ${id}`, now);
+    this.end('cancelled', now);
   }
 
   delay(delayMs: number, now: number): void {
@@ -112,7 +179,9 @@ export class StoredJob {
   }
 
   retry(now: number): void {
+    this.series = undefined; // an old job must not take the place of a newer one
     this.#expiresAt = Infinity;
+    this.#awaited = undefined;
     this.#attempts = 0;
     this.#times.ended_ms = undefined;
     this.delay(0, now);
@@ -131,6 +200,7 @@ export class StoredJob {
       timeout_ms: timeout_ms || undefined,
       batch,
       batch_result: this.#batchResult,
+      steps: this.#steps(),
       record: {
         partition: 0,
         offset: 0,
@@ -145,7 +215,7 @@ export class StoredJob {
   }
 
   status(): wire.Job {
-    const { type, priority = 0, batch } = this.request;
+    const { type, priority = 0, batch, debounce_ms, debounce_max_ms } = this.request;
     return {
       id: this.id,
       key: this.key,
@@ -163,7 +233,23 @@ export class StoredJob {
       history: this.#history,
       payload: this.#payload(),
       payload_format: this.#format(),
+      steps: this.#steps(),
+      waiting_for: this.waitingFor,
+      superseded_by: this.#supersededBy,
+      debounce_ms,
+      debounce_max_ms,
     };
+  }
+
+  #park(step: wire.Step, now: number): void {
+    this.#awaited = step;
+    this.state = 'scheduled';
+    this.dueAt = step.until_ms ?? Infinity;
+    this.wake(now);
+  }
+
+  #steps(): wire.Step[] | undefined {
+    return this.steps.size > 0 ? this.steps.all : undefined;
   }
 
   #payload(): wire.Bytes {

@@ -11,11 +11,14 @@ export type TestQueueOptions = Pick<QueueOptions, 'logger' | 'encoder' | 'instru
 
 export interface RecordedJob extends JobStatus {
   /** The options that the job was enqueued with, except those that the status has. */
-  options: Omit<EnqueueOptions, 'id' | 'key' | 'priority' | 'batch'>;
+  options: Omit<EnqueueOptions, 'id' | 'key' | 'priority' | 'batch' | 'debounceMs' | 'debounceMaxMs'>;
 }
 
 export interface DrainOptions {
-  /** How far the queue's clock advances. The default is as far as any job is delayed. */
+  /**
+   * How far the queue's clock advances, which also times out waits for signals. The default is as far as any job is
+   * delayed, and a wait for a signal then continues.
+   */
   forMs?: number;
 }
 
@@ -53,23 +56,24 @@ export class TestQueue<Jobs = AnyJobs> extends Queue<Jobs> {
     });
   }
 
-  /** Resolves once the workers have run every job that they handle. It skips delays, backoffs and snoozes. */
+  /** Resolves once the workers have run every job that they handle. It skips delays, backoffs, snoozes and sleeps. */
   async drain(options: DrainOptions = {}): Promise<void> {
     checkOptions(options, ['forMs']);
     checkInteger('forMs', options.forMs, 0, YEAR_MS);
     const { store } = this.#broker;
     const endsAt = store.now + (options.forMs ?? Infinity);
+    const bounded = endsAt < Infinity;
     for (let skips = 0; ; skips++) {
       await this.#idle();
-      const dueAt = Math.min(endsAt, store.nextDueAt);
+      const dueAt = bounded ? Math.min(endsAt, store.nextDeadline) : store.nextDueAt;
       if (dueAt === Infinity || store.now >= endsAt) return;
-      if (skips === SKIPS_MAX && endsAt === Infinity) {
+      if (skips === SKIPS_MAX && !bounded) {
         throw new Error(
           `Jobs are still scheduled after ${SKIPS_MAX} delays. If one repeats for ever, set forMs. ` +
             'A retry is also postponed while the handler of a timed-out attempt ignores its signal.',
         );
       }
-      this.#broker.advanceTo(dueAt);
+      this.#broker.advanceTo(Math.max(dueAt, store.now), bounded);
     }
   }
 

@@ -158,7 +158,7 @@ export class Dispatcher {
     }
     if (suspect) suspect.started = true;
     else this.#backlog.shift();
-    if (held) void this.#runner.run(lease, now);
+    if (held) void this.#runner.run(lease, this.#sources.saverOf(lease), now);
     else this.#settle(lease, undefined);
     return true;
   }

@@ -1,6 +1,7 @@
 import { invalid } from '../checks.js';
 import { JobCancelledError, messageOf } from '../errors.js';
 import type { Logger } from '../logger.js';
+import type { StepId } from '../types.js';
 import type { Job } from './job.js';
 
 /** Wraps an attempt. `next` runs the remaining middleware and the handler. What it returns or throws is the outcome. */
@@ -13,6 +14,8 @@ export interface WorkerEvents {
   /** The attempt threw or timed out, or the job no longer belongs to the worker. */
   failed: [job: Job, error: unknown];
   snoozed: [job: Job, delayMs: number];
+  /** The job leaves the worker until a sleep, the wait for a signal, or its children have ended. */
+  waiting: [job: Job, step: StepId];
   /** The worker has returned the job to the queue without using an attempt. */
   released: [job: Job];
 }
@@ -72,6 +75,7 @@ export class Hooks {
     completed: [],
     failed: [],
     snoozed: [],
+    waiting: [],
     released: [],
   };
 

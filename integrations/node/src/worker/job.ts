@@ -1,14 +1,20 @@
 import type { BatchCounts } from '../status.js';
 import type { AnyJobs, JobType, PayloadOf, ResultOf } from '../types.js';
+import type { Steps } from '../workflow/steps.js';
 
-/** One attempt at a job, as its handler receives it. It can be destructured. */
-export interface Job<Payload = unknown> {
+/**
+ * One attempt at a job, as its handler receives it. It can be destructured.
+ *
+ * @typeParam Jobs the queue's job types, which its children must have
+ */
+// biome-ignore lint/suspicious/noExplicitAny: a handler that declares only its payload must fit every queue.
+export interface Job<Payload = unknown, Jobs = any> extends Steps<Jobs> {
   readonly id: string;
   readonly key: string;
   readonly type: string;
   /** The queue's name. A worker always sets it. */
   readonly queue?: string;
-  /** Starts at 1. */
+  /** Starts at 1, and returns to 1 when a new step is stored. */
   readonly attempt: number;
   /** Its type is declared, not validated. */
   readonly payload: Payload;
@@ -27,5 +33,7 @@ export interface Job<Payload = unknown> {
 
 /** Handlers by job type. The type `''` stands for jobs without one. */
 export type Handlers<Jobs = AnyJobs> = {
-  [Type in JobType<Jobs>]?: (job: Job<PayloadOf<Jobs, Type>>) => ResultOf<Jobs, Type> | Promise<ResultOf<Jobs, Type>>;
+  [Type in JobType<Jobs>]?: (
+    job: Job<PayloadOf<Jobs, Type>, Jobs>,
+  ) => ResultOf<Jobs, Type> | Promise<ResultOf<Jobs, Type>>;
 };

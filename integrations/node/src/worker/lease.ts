@@ -41,6 +41,7 @@ export class Lease {
     const { key, value, headers } = this.item.record;
     let size = (key?.data.length ?? 0) + (value?.data.length ?? 0);
     for (const header of headers) size += header.value?.data.length ?? 0;
+    if (this.item.steps) for (const step of this.item.steps) size += step.value?.length ?? 0;
     return size;
   }
 

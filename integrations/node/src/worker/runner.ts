@@ -1,13 +1,15 @@
 import { AsyncResource } from 'node:async_hooks';
 import { completionOf } from '../codec.js';
-import { JobCancelledError, retryOf, snoozeOf, TimeoutError } from '../errors.js';
+import { JobCancelledError, JobWaiting, retryOf, snoozeOf, TimeoutError } from '../errors.js';
 import type { Logger } from '../logger.js';
+import type { StepId } from '../types.js';
 import { Attempt, GRACE_MS } from './attempt.js';
 import { causeOf } from './cause.js';
 import type { Executor } from './executor.js';
 import { type Hooks, overtakenError, wrap } from './hooks.js';
 import type { Lease } from './lease.js';
 import type { Settlement } from './settler.js';
+import type { StepSaver } from './step-saver.js';
 
 export interface RunnerListener {
   /** Called once for each attempt. It has no settlement if its lease is lost. */
@@ -20,6 +22,7 @@ type Outcome =
   | { kind: 'completed'; result: unknown }
   | { kind: 'failed' | 'lost'; error: unknown }
   | { kind: 'snoozed'; delayMs: number }
+  | { kind: 'waiting'; step: StepId }
   | { kind: 'released' };
 
 /** How long a job may wait for a child, which happens if one dies after the job was leased for it. */
@@ -55,8 +58,10 @@ export class Runner {
     this.#listener = listener;
   }
 
-  async run(lease: Lease, now: number): Promise<void> {
-    const attempt = this.#context.runInAsyncScope(() => new Attempt(lease, this.#timeoutMs, now));
+  async run(lease: Lease, saver: StepSaver, now: number): Promise<void> {
+    const attempt = this.#context.runInAsyncScope(
+      () => new Attempt(lease, saver, this.#reviewOne, this.#timeoutMs, now),
+    );
     this.running.add(attempt);
     let outcome: Outcome;
     try {
@@ -64,6 +69,7 @@ export class Runner {
     } catch (error) {
       outcome = outcomeOf(error);
     }
+    attempt.workflow.close();
     const endedAt = performance.now();
     this.#enforce(attempt, endedAt); // no timer can run while a handler blocks the event loop
     if (attempt.abortedAt === undefined) this.#end(attempt, outcome);
@@ -107,31 +113,32 @@ export class Runner {
     return [...this.running].every(({ abortedAt }) => abortedAt !== undefined && now - abortedAt >= this.#graceMs);
   }
 
-  /** Asynchronous, so that a handler that throws immediately does not end within the call that starts it. */
-  async #start(attempt: Attempt): Promise<unknown> {
-    const { job, lease } = attempt;
+  /** Never throws, so that a handler that throws immediately does not end within the call that starts it. */
+  #start(attempt: Attempt): Promise<unknown> {
+    const { job, lease, workflow } = attempt;
     this.#hooks.emit('started', job);
     const outermost = lease.endpoint.instrumentation.attempt;
     const middleware = outermost ? [outermost, ...this.#hooks.middleware] : this.#hooks.middleware;
-    if (middleware.length === 0) return this.#executor.run(attempt);
+    const execute = () => workflow.run(() => this.#executor.run(attempt));
+    if (middleware.length === 0) return execute();
     const handler = async () => {
-      this.#throwIfEnded(attempt);
-      const result = await this.#executor.run(attempt);
-      this.#throwIfEnded(attempt); // middleware must not commit the work of an attempt that has failed
+      attempt.throwIfAborted();
+      const result = await execute();
+      attempt.throwIfAborted(); // middleware must not commit the work of an attempt that has failed
       return result;
     };
-    return wrap(middleware, job, handler, (decided) => {
+    const overtaken = (decided: PromiseSettledResult<unknown>) => {
       if (attempt.abortedAt !== undefined) return;
       const outcome: Outcome =
         decided.status === 'rejected' ? outcomeOf(decided.reason) : { kind: 'completed', result: decided.value };
       this.#abort(attempt, overtakenError(), outcome);
-    });
+    };
+    return workflow.run(() => wrap(middleware, job, handler, overtaken));
   }
 
-  #throwIfEnded(attempt: Attempt): void {
+  readonly #reviewOne = (attempt: Attempt): void => {
     if (this.running.has(attempt)) this.#enforce(attempt, performance.now());
-    if (attempt.abortedAt !== undefined) throw attempt.signal.reason;
-  }
+  };
 
   #enforce(attempt: Attempt, now: number): void {
     if (attempt.abortedAt !== undefined) return;
@@ -178,7 +185,7 @@ export class Runner {
 
   /** Reports the outcome to the log and the listeners. The settlement comes first, so that no listener can change it. */
   #conclude(attempt: Attempt, outcome: Outcome): Settlement | undefined {
-    const { lease, job } = attempt;
+    const { job } = attempt;
     switch (outcome.kind) {
       case 'completed': {
         const settlement = this.#completion(attempt, outcome.result);
@@ -187,13 +194,16 @@ export class Runner {
       }
       case 'failed':
       case 'lost': {
-        const settlement = outcome.kind === 'failed' ? this.#failure(lease, outcome.error) : undefined;
+        const settlement = outcome.kind === 'failed' ? this.#failure(attempt, outcome.error) : undefined;
         this.#hooks.emit('failed', job, outcome.error);
         return settlement;
       }
       case 'snoozed':
         this.#hooks.emit('snoozed', job, outcome.delayMs);
         return { release: { delay_ms: outcome.delayMs } };
+      case 'waiting':
+        this.#hooks.emit('waiting', job, outcome.step);
+        return { release: {} };
       case 'released':
         this.#hooks.emit('released', job);
         return { release: {} };
@@ -223,14 +233,15 @@ export class Runner {
     return { complete };
   }
 
-  #failure(lease: Lease, error: unknown): Settlement {
+  #failure({ job }: Attempt, error: unknown): Settlement {
     const cause = causeOf(error);
-    this.#logger.warn(`Attempt ${lease.item.attempt} of job ${lease.jobId} failed: ${cause}`);
+    this.#logger.warn(`Attempt ${job.attempt} of job ${job.id} failed: ${cause}`);
     return { fail: { cause, ...retryOf(error) } };
   }
 }
 
 function outcomeOf(error: unknown): Outcome {
   const delayMs = snoozeOf(error);
-  return delayMs === undefined ? { kind: 'failed', error } : { kind: 'snoozed', delayMs };
+  if (delayMs === undefined) return { kind: 'failed', error };
+  return error instanceof JobWaiting ? { kind: 'waiting', step: error.step } : { kind: 'snoozed', delayMs };
 }

@@ -1,6 +1,7 @@
 import { decode, failWhenRead, rawBytes } from '../codec.js';
 import type { Encoder } from '../encoder.js';
 import type * as wire from '../wire.js';
+import type { Workflow } from '../workflow/workflow.js';
 import type { Job } from './job.js';
 
 const PROGRESS_LENGTH_MAX = 500;
@@ -8,6 +9,7 @@ const PROGRESS_LENGTH_MAX = 500;
 /** What connects a handler to the worker that runs it. */
 export interface JobControl {
   readonly signal: AbortSignal;
+  readonly workflow: Workflow;
   report(progress: string): void;
 }
 
@@ -20,7 +22,7 @@ export class RunningJob implements Job {
   readonly id: string;
   readonly type: string;
   readonly queue: string;
-  readonly attempt: number;
+  attempt: number;
   readonly payload: unknown;
   readonly batch: Job['batch'];
   readonly batchResult: Job['batchResult'];
@@ -66,5 +68,35 @@ export class RunningJob implements Job {
       const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
       this.#control.report(text.slice(0, PROGRESS_LENGTH_MAX).toWellFormed());
     };
+  }
+
+  get step(): Job['step'] {
+    return this.#bound('step');
+  }
+
+  get sleep(): Job['sleep'] {
+    return this.#bound('sleep');
+  }
+
+  get waitFor(): Job['waitFor'] {
+    return this.#bound('waitFor');
+  }
+
+  get children(): Job['children'] {
+    return this.#bound('children');
+  }
+
+  get checkpoint(): Job['checkpoint'] {
+    return this.#bound('checkpoint');
+  }
+
+  get setCheckpoint(): Job['setCheckpoint'] {
+    return this.#bound('setCheckpoint');
+  }
+
+  /** The types of values are declared by the caller, and a workflow does not know them. */
+  #bound<Name extends keyof Job & keyof Workflow>(name: Name): Job[Name] {
+    const { workflow } = this.#control;
+    return workflow[name].bind(workflow) as Job[Name];
   }
 }

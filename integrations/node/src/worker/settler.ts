@@ -53,7 +53,7 @@ export class Settler {
   async settle(lease: Lease, settlement: Settlement): Promise<void> {
     this.unsettled++;
     const overdue = lease.used(performance.now()) >= 1;
-    const deadline = performance.now() + Math.min(PATIENCE_MS_MAX, Math.max(PATIENCE_MS_MIN, lease.item.lease_ms));
+    const deadline = performance.now() + patienceMs(lease);
     for (let first = true; ; first = false) {
       try {
         const { error } = await this.#report(lease.item.lease, settlement);
@@ -81,8 +81,7 @@ export class Settler {
             );
           break;
         }
-        const pauseMs = Math.max(RETRY_MS, Math.min(error.retryAfterMs, PATIENCE_MS_MIN));
-        await sleep(pauseMs, undefined, { signal: this.#abandoned }).catch(() => undefined);
+        await sleep(pauseMs(error), undefined, { signal: this.#abandoned }).catch(() => undefined);
       }
     }
     this.unsettled--;
@@ -137,8 +136,17 @@ export class Settler {
   }
 }
 
+/** How long a request about a leased job is repeated. */
+export function patienceMs(lease: Lease): number {
+  return Math.min(PATIENCE_MS_MAX, Math.max(PATIENCE_MS_MIN, lease.item.lease_ms));
+}
+
+export function pauseMs(error: GqError): number {
+  return Math.max(RETRY_MS, Math.min(error.retryAfterMs, PATIENCE_MS_MIN));
+}
+
 /** An expired token is transient too, because the token function may return a new one. */
-function isTransient(error: unknown): error is GqError {
+export function isTransient(error: unknown): error is GqError {
   return (error instanceof GqError && error.retriable) || hasCode(error, 'TOKEN_FAILED', 'UNAUTHENTICATED');
 }
 

@@ -3,6 +3,7 @@ import type { Endpoint } from '../endpoint.js';
 import type { Lease } from './lease.js';
 import { type Identity, Poller } from './poller.js';
 import { Settler } from './settler.js';
+import { StepSaver } from './step-saver.js';
 
 export type Endpoints = readonly [Endpoint, ...Endpoint[]];
 
@@ -22,6 +23,7 @@ export class Sources {
   /** The pollers whose last poll returned jobs. */
   readonly #busy = new Set<Poller>();
   readonly #settlers: Map<Endpoint, Settler>;
+  readonly #savers: Map<Endpoint, StepSaver>;
   readonly #abandoned = new AbortController();
   readonly #listener: SourcesListener;
 
@@ -30,6 +32,7 @@ export class Sources {
     setMaxListeners(0, signal);
     this.#pollers = endpoints.map((endpoint) => new Poller(endpoint, identity, signal));
     this.#settlers = new Map(endpoints.map((endpoint) => [endpoint, new Settler(endpoint, signal)]));
+    this.#savers = new Map(endpoints.map((endpoint) => [endpoint, new StepSaver(endpoint, signal)]));
     this.#listener = listener;
   }
 
@@ -52,6 +55,10 @@ export class Sources {
 
   settlerOf({ endpoint }: Lease): Settler {
     return this.#settlers.get(endpoint) as Settler;
+  }
+
+  saverOf({ endpoint }: Lease): StepSaver {
+    return this.#savers.get(endpoint) as StepSaver;
   }
 
   /**

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync } from 'node:fs';
 import { after, before, type TestContext } from 'node:test';
-import { type AnyJobs, Queue, type QueueOptions, type Worker } from 'gq-jobs';
-import { HOME, PORT_OFFSET, Process } from './processes.js';
+import { type AnyJobs, type JobHandle, type JobStatus, Queue, type QueueOptions, type Worker } from 'gq-jobs';
+import { TestQueue } from 'gq-jobs/testing';
+import { eventually, HOME, PORT_OFFSET, Process } from './processes.js';
 
 export const URL = `http://127.0.0.1:${8081 + PORT_OFFSET}`;
 export const BOOTSTRAP = { GQ_BOOTSTRAP: `127.0.0.1:${9092 + PORT_OFFSET}` };
@@ -52,6 +53,23 @@ export async function newQueue<Jobs = AnyJobs>(t: TestContext, settings: object 
   return connect<Jobs>(t, name, options);
 }
 
+export function testQueue(t: TestContext): TestQueue {
+  const queue = new TestQueue('jobs', { logger: { info() {}, warn() {} } });
+  t.after(() => queue.close());
+  return queue;
+}
+
+/** For the tests of what both kinds of queue must do alike. */
+export const QUEUES: [string, (t: TestContext) => Queue | Promise<Queue>][] = [
+  ['a broker', newQueue],
+  ['a test queue', testQueue],
+];
+
+/** Returns the job's status once it is parked for that step. */
+export function waitingFor(job: JobHandle, step: string): Promise<JobStatus> {
+  return eventually(() => job.status().then((status) => (status?.waitingFor?.name === step ? status : undefined)));
+}
+
 export async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const all = [];
   for await (const item of items) all.push(item);
@@ -79,6 +97,7 @@ export function recordEvents(worker: Worker): string[] {
     .on('completed', (_, result) => events.push(`completed ${result}`))
     .on('failed', (_, error) => events.push(`failed ${(error as Error).name}`))
     .on('snoozed', (_, delayMs) => events.push(`snoozed ${delayMs}`))
+    .on('waiting', (_, step) => events.push(`waiting ${step.name}`))
     .on('released', () => events.push('released'));
   return events;
 }

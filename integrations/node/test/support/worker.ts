@@ -1,5 +1,6 @@
 // A worker process for the tests that send signals.
 
+import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -21,6 +22,25 @@ const worker = Queue.work(
       console.log(`started ${id}`);
       while (!existsSync(payload)) await sleep(20);
       return 'finished';
+    },
+    async order({ id, payload, step, children, waitFor, sleep: pause }) {
+      const ran = (name: string) => {
+        console.log(`ran ${id} ${name}`);
+        return randomUUID();
+      };
+      const values = [await step('reserve', () => ran('reserve'))];
+      await step('pay', async () => {
+        ran('pay');
+        while (!existsSync(payload)) await sleep(20);
+      });
+      await pause('settle', 500);
+      const parts = await children(
+        'parts',
+        [1, 2, 3].map((n) => ({ type: 'double', payload: n })),
+      );
+      const approval = await waitFor('approval', { timeoutMs: 3_600_000 });
+      values.push(await step('ship', () => ran('ship')));
+      return { values, parts: await Promise.all(parts.jobs.map((part) => part.result())), approval };
     },
     async interruptTwice() {
       process.kill(process.pid, 'SIGINT');
