@@ -26,7 +26,7 @@ describe('debouncing', { concurrency: 4 }, () => {
       assert.deepEqual(
         (await statuses()).map((job) => [job?.state, job?.supersededBy, job?.history[0]?.text, job?.debounceMaxMs]),
         [
-          ['cancelled', series[1]?.id, `superseded by ${series[1]?.id}`, 2 * HOUR_MS],
+          ['cancelled', series[2]?.id, `superseded by ${series[1]?.id}`, 2 * HOUR_MS],
           ['cancelled', series[2]?.id, `superseded by ${series[2]?.id}`, 2 * HOUR_MS],
           ['scheduled', undefined, undefined, 2 * HOUR_MS],
         ],

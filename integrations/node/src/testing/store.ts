@@ -2,7 +2,7 @@ import { GqError } from '../errors.js';
 import type { EncodedJob } from '../new-job.js';
 import type * as wire from '../wire.js';
 import type { Settlement } from '../worker/settler.js';
-import { DEFAULT_SETTINGS, StoredJob } from './stored-job.js';
+import { type Burst, DEFAULT_SETTINGS, StoredJob } from './stored-job.js';
 
 export interface LeaseRequest {
   worker: string;
@@ -28,8 +28,8 @@ export class Store {
   readonly settings = { ...DEFAULT_SETTINGS };
   readonly #jobs = new Map<string, StoredJob>();
   readonly #leased = new Map<string, StoredJob>();
-  /** The latest job of each debounced series, and when the series began. */
-  readonly #series = new Map<string, { latest: StoredJob; firstAt: number }>();
+  /** The last burst of each debounced series. */
+  readonly #bursts = new Map<string, Burst>();
   #now = Date.now();
 
   get now(): number {
@@ -151,14 +151,18 @@ export class Store {
     }
   }
 
-  #debounce(job: StoredJob, name: string): void {
+  #debounce(job: StoredJob, series: string): void {
     const { debounce_ms = 0, debounce_max_ms = Infinity } = job.request;
-    const series = this.#series.get(name);
-    const waiting = series?.latest.open && !series.latest.started ? series : undefined;
-    const firstAt = waiting?.firstAt ?? this.#now;
-    waiting?.latest.supersede(job.id, this.#now);
-    this.#series.set(name, { latest: job, firstAt });
-    job.delay(Math.min(debounce_ms, firstAt + debounce_max_ms - this.#now), this.#now);
+    const burst = this.#bursts.get(series);
+    const earlier = burst?.latest;
+    if (burst && earlier?.open && !earlier.started) {
+      burst.latest = job;
+      earlier.supersede(burst, this.#now);
+      job.delay(Math.min(debounce_ms, burst.firstAt + debounce_max_ms - this.#now), this.#now);
+    } else {
+      this.#bursts.set(series, { latest: job, firstAt: this.#now });
+      job.delay(debounce_ms, this.#now);
+    }
   }
 
   #completeBatches(): void {

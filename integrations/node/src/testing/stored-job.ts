@@ -23,6 +23,12 @@ export const DEFAULT_SETTINGS: Required<wire.QueueSettings> = {
 /** No lease expires in memory. A worker notices a cancellation when it renews one, which a test must not wait for. */
 const LEASE_MS = 150;
 
+/** Debounced jobs, each of which has superseded the previous one. */
+export interface Burst {
+  latest: StoredJob;
+  readonly firstAt: number;
+}
+
 /** A job in memory. Its times are those of its store's clock. */
 export class StoredJob {
   readonly request: EncodedJob;
@@ -40,7 +46,7 @@ export class StoredJob {
   series: string | undefined;
   /** The waiting step that the handler has saved last, for which the job is parked once its lease is released. */
   #awaited: wire.Step | undefined;
-  #supersededBy: string | undefined;
+  #supersededIn: Burst | undefined;
   /** The end of the delay with which the job was enqueued. */
   #delayedUntil: number;
   #expiresAt: number;
@@ -147,9 +153,10 @@ export class StoredJob {
     return true;
   }
 
-  supersede(id: string, now: number): void {
-    this.#supersededBy = id;
-    this.#record(`superseded by ${id}`, now);
+  /** Cancels the job in favour of the burst's latest one. */
+  supersede(burst: Burst, now: number): void {
+    this.#supersededIn = burst;
+    this.#record(`superseded by ${burst.latest.id}`, now);
     this.end('cancelled', now);
   }
 
@@ -235,7 +242,7 @@ export class StoredJob {
       payload_format: this.#format(),
       steps: this.#steps(),
       waiting_for: this.waitingFor,
-      superseded_by: this.#supersededBy,
+      superseded_by: this.#supersededIn?.latest.id,
       debounce_ms,
       debounce_max_ms,
     };
