@@ -26,6 +26,6 @@ export { type ClientCredentialsOptions, clientCredentialsGrant } from './tokens/
 export type { TokenSource } from './tokens/source.js';
 export type { AnyJobs, JobType, PayloadOf, ResultOf, StepId } from './types.js';
 export type { Listener, Middleware, WorkerEvents } from './worker/hooks.js';
-export type { Handlers, Job } from './worker/job.js';
+export type { Handlers, Job, WorkflowJob } from './worker/job.js';
 export { Worker, type WorkerOptions } from './worker/worker.js';
 export type { ChildOptions, Children } from './workflow/steps.js';

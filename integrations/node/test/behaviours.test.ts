@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { type Job, JobTypeConflictError, PermanentError, type Queue, RetryError, Snooze } from 'gq-jobs';
+import { JobTypeConflictError, PermanentError, type Queue, RetryError, Snooze, type WorkflowJob } from 'gq-jobs';
 import { TestQueue } from 'gq-jobs/testing';
 import { newQueue, QUEUES, recordEvents, URL, useBroker, waitingFor } from './support/broker.js';
 import { eventually, HOME } from './support/processes.js';
@@ -53,7 +53,7 @@ function describePayload(payload: unknown): string {
 }
 
 /** Returns a handler that runs the program, and adds the names of the steps whose functions run to the list. */
-function interpreter(queue: Queue, program: Operation[], ran: string[]): (job: Job) => Promise<string> {
+function interpreter(queue: Queue, program: Operation[], ran: string[]): (job: WorkflowJob) => Promise<string> {
   const failed = new Set<number>();
   return async (job) => {
     const outputs: unknown[] = [];

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Job, JobCancelledError, JobWaiting, PermanentError, type Queue, Snooze } from 'gq-jobs';
+import { JobCancelledError, JobWaiting, PermanentError, type Queue, Snooze, type WorkflowJob } from 'gq-jobs';
 import { buildJob } from 'gq-jobs/testing';
 import { collect, gate, newQueue, recordEvents, testQueue, useBroker } from './support/broker.js';
 
@@ -71,7 +71,7 @@ describe('the testing module', () => {
 
   test('builds a job with an encoded payload, a signal and recorded progress', () => {
     const job = buildJob({ payload: { at: new Date(0) }, attempt: 3, id: 'one', headers: { tenant: 'acme' } });
-    const { payload, attempt, key, headers, progress, signal }: Job = job;
+    const { payload, attempt, key, headers, progress, signal }: WorkflowJob = job;
     assert.deepEqual(
       [payload, attempt, key, headers],
       [{ at: '1970-01-01T00:00:00.000Z' }, 3, 'one', { tenant: 'acme' }],
@@ -85,7 +85,7 @@ describe('the testing module', () => {
   });
 
   test('builds a job with preset steps, signals and children', async () => {
-    const publish = async (job: Job) => {
+    const publish = async (job: WorkflowJob) => {
       const files = await job.step('list', () => ['listed']);
       await job.sleep('pause', HOUR_MS);
       await job.setCheckpoint('cursor', job.checkpoint('cursor', 0) + 1);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { type Job, type JobHandle, JobWaiting, type Queue, Snooze } from 'gq-jobs';
+import { type JobHandle, JobWaiting, type Queue, Snooze, type WorkflowJob } from 'gq-jobs';
 import { gate, newQueue, QUEUES, range, recordEvents, useBroker, waitingFor } from './support/broker.js';
 import { encoder } from './support/encoder.js';
 import { slow } from './support/marks.js';
@@ -135,7 +135,7 @@ describe('workflows', { concurrency: 4 }, () => {
 
     test(`fail permanently for a mistake of the handler, on ${kind}`, async (t) => {
       const queue = await create(t);
-      const mistakes: [RegExp, (job: Job) => unknown][] = [
+      const mistakes: [RegExp, (job: WorkflowJob) => unknown][] = [
         [/cannot store step 'a': value: Map/, (job) => job.step('a', () => new Map())],
         [/checkpoint 'a': value: 65538 bytes .*65536/, (job) => job.setCheckpoint('a', 'x'.repeat(65_536))],
         [/name: 'a\\n' \(expected: 1 to 255 printable/, (job) => job.step('a\n', () => 1)],
@@ -270,7 +270,7 @@ describe('workflows', { concurrency: 4 }, () => {
 
   test('reject the calls of code that outlives its handler', async (t) => {
     const queue = await newQueue(t);
-    let leaked: Job | undefined;
+    let leaked: WorkflowJob | undefined;
     queue.work({
       t(job) {
         leaked = job;

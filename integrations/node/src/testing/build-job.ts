@@ -4,7 +4,7 @@ import type { Encoder } from '../encoder.js';
 import { JobCancelledError } from '../errors.js';
 import { encodeJob } from '../new-job.js';
 import { type JobStatus, type JobStep, statusOf, stepOf } from '../status.js';
-import type { Job } from '../worker/job.js';
+import type { WorkflowJob } from '../worker/job.js';
 import { RunningJob } from '../worker/running-job.js';
 import { Workflow } from '../workflow/workflow.js';
 import { PresetHost, type Presets } from './preset-host.js';
@@ -23,11 +23,11 @@ export interface BuildOptions<Payload> extends Presets {
   attempt?: number;
   headers?: Record<string, string>;
   batch?: string;
-  batchResult?: Job['batchResult'];
+  batchResult?: WorkflowJob['batchResult'];
   encoder?: Encoder;
 }
 
-export interface TestJob<Payload = unknown> extends Job<Payload> {
+export interface TestJob<Payload = unknown> extends WorkflowJob<Payload> {
   /** Everything that the handler has passed to `progress`, as a client would read it. */
   readonly reported: readonly unknown[];
   /** The preset steps, and those that the handler has stored. */
@@ -81,7 +81,7 @@ export function buildJob<Payload = undefined>(options: BuildOptions<Payload> = {
     { signal, workflow: new Workflow(host, host.steps.all), report: (progress) => reported.push(decodeText(progress)) },
   );
   const abort = (reason: Error = new JobCancelledError(`Job ${job.id} was cancelled.`)) => controller.abort(reason);
-  return Object.defineProperties(Object.assign(job, { reported, abort }) as Job, {
+  return Object.defineProperties(Object.assign(job, { reported, abort }) as WorkflowJob, {
     steps: { get: () => host.steps.all.map((step) => stepOf(step, encoder)) },
     enqueued: { get: () => host.store.jobs.map((child) => statusOf(child.status(), encoder)) },
   }) as TestJob<Payload>;

@@ -1,14 +1,14 @@
 import { invalid } from '../checks.js';
 import type { Logger } from '../logger.js';
 import type { Executor } from './executor.js';
-import type { Handlers, Job } from './job.js';
+import type { Handlers, WorkflowJob } from './job.js';
 
 /** Calls the handlers of an object, in this thread. */
 export class LocalHandlers implements Executor {
   readonly types: readonly string[];
   readonly capacity = Infinity;
   readonly kills = false;
-  readonly #byType: Map<string, (job: Job) => unknown>;
+  readonly #byType: Map<string, (job: WorkflowJob) => unknown>;
 
   constructor(handlers: Handlers, logger: Logger) {
     this.#byType = byType(handlers, logger);
@@ -17,7 +17,7 @@ export class LocalHandlers implements Executor {
 
   open(): void {}
 
-  run({ job }: { job: Job }): unknown {
+  run({ job }: { job: WorkflowJob }): unknown {
     const handler = this.#byType.get(job.type);
     if (!handler) throw new Error(`This worker has no handler for the type '${job.type}'. Is this a job queue?`);
     void job.payload; // throws if it cannot be decoded, which must not happen halfway through the handler
@@ -27,7 +27,7 @@ export class LocalHandlers implements Executor {
   async close(): Promise<void> {}
 }
 
-function byType(handlers: Handlers, logger: Logger): Map<string, (job: Job) => unknown> {
+function byType(handlers: Handlers, logger: Logger): Map<string, (job: WorkflowJob) => unknown> {
   const entries = Object.entries(handlers);
   const methods = inheritedMethods(handlers);
   // A class's helper methods must not become job types that any producer can call.

@@ -2,13 +2,8 @@ import type { BatchCounts } from '../status.js';
 import type { AnyJobs, JobType, PayloadOf, ResultOf } from '../types.js';
 import type { Steps } from '../workflow/steps.js';
 
-/**
- * One attempt at a job, as its handler receives it. It can be destructured.
- *
- * @typeParam Jobs the queue's job types, which its children must have
- */
-// biome-ignore lint/suspicious/noExplicitAny: a handler that declares only its payload must fit every queue.
-export interface Job<Payload = unknown, Jobs = any> extends Steps<Jobs> {
+/** One attempt at a job. It can be destructured. */
+export interface Job<Payload = unknown> {
   readonly id: string;
   readonly key: string;
   readonly type: string;
@@ -31,9 +26,17 @@ export interface Job<Payload = unknown, Jobs = any> extends Steps<Jobs> {
   readonly progress: (value: unknown) => void;
 }
 
+/**
+ * A job with its steps, as every handler receives it.
+ *
+ * @typeParam Jobs the queue's job types, which its children must have
+ */
+// biome-ignore lint/suspicious/noExplicitAny: a handler that declares only its payload must fit every queue.
+export interface WorkflowJob<Payload = unknown, Jobs = any> extends Job<Payload>, Steps<Jobs> {}
+
 /** Handlers by job type. The type `''` stands for jobs without one. */
 export type Handlers<Jobs = AnyJobs> = {
   [Type in JobType<Jobs>]?: (
-    job: Job<PayloadOf<Jobs, Type>, Jobs>,
+    job: WorkflowJob<PayloadOf<Jobs, Type>, Jobs>,
   ) => ResultOf<Jobs, Type> | Promise<ResultOf<Jobs, Type>>;
 };

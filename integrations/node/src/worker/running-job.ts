@@ -2,7 +2,7 @@ import { decode, failWhenRead, rawBytes } from '../codec.js';
 import type { Encoder } from '../encoder.js';
 import type * as wire from '../wire.js';
 import type { Workflow } from '../workflow/workflow.js';
-import type { Job } from './job.js';
+import type { WorkflowJob } from './job.js';
 
 const PROGRESS_LENGTH_MAX = 500;
 
@@ -18,14 +18,14 @@ export function jobIdOf(item: wire.Lease): string {
 }
 
 /** The handler's side of a running job. */
-export class RunningJob implements Job {
+export class RunningJob implements WorkflowJob {
   readonly id: string;
   readonly type: string;
   readonly queue: string;
   attempt: number;
   readonly payload: unknown;
-  readonly batch: Job['batch'];
-  readonly batchResult: Job['batchResult'];
+  readonly batch: WorkflowJob['batch'];
+  readonly batchResult: WorkflowJob['batchResult'];
   readonly #record: wire.Lease['record'];
   readonly #control: JobControl;
 
@@ -63,40 +63,40 @@ export class RunningJob implements Job {
     return this.#control.signal;
   }
 
-  get progress(): Job['progress'] {
+  get progress(): WorkflowJob['progress'] {
     return (value) => {
       const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
       this.#control.report(text.slice(0, PROGRESS_LENGTH_MAX).toWellFormed());
     };
   }
 
-  get step(): Job['step'] {
+  get step(): WorkflowJob['step'] {
     return this.#bound('step');
   }
 
-  get sleep(): Job['sleep'] {
+  get sleep(): WorkflowJob['sleep'] {
     return this.#bound('sleep');
   }
 
-  get waitFor(): Job['waitFor'] {
+  get waitFor(): WorkflowJob['waitFor'] {
     return this.#bound('waitFor');
   }
 
-  get children(): Job['children'] {
+  get children(): WorkflowJob['children'] {
     return this.#bound('children');
   }
 
-  get checkpoint(): Job['checkpoint'] {
+  get checkpoint(): WorkflowJob['checkpoint'] {
     return this.#bound('checkpoint');
   }
 
-  get setCheckpoint(): Job['setCheckpoint'] {
+  get setCheckpoint(): WorkflowJob['setCheckpoint'] {
     return this.#bound('setCheckpoint');
   }
 
   /** The types of values are declared by the caller, and a workflow does not know them. */
-  #bound<Name extends keyof Job & keyof Workflow>(name: Name): Job[Name] {
+  #bound<Name extends keyof WorkflowJob & keyof Workflow>(name: Name): WorkflowJob[Name] {
     const { workflow } = this.#control;
-    return workflow[name].bind(workflow) as Job[Name];
+    return workflow[name].bind(workflow) as WorkflowJob[Name];
   }
 }

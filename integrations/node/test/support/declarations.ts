@@ -1,6 +1,6 @@
 // Never runs. It compiles only if the package's declarations accept and reject these calls.
 
-import { type Job, Queue } from 'gq-jobs';
+import { Queue, type WorkflowJob } from 'gq-jobs';
 
 interface Jobs {
   resize: { payload: { width: number }; result: string };
@@ -11,7 +11,9 @@ export async function declarations(queue: Queue<Jobs>): Promise<string> {
   queue.work({ resize: async ({ payload }) => payload.width.toFixed(), cleanup: async () => {} });
   Queue.work<Jobs>([queue, new Queue()], { resize: ({ payload }) => payload.width.toFixed() });
   Queue.work([queue], { other: ({ payload }) => payload.anything });
-  queue.work({ resize: (job: Job<{ width: number }>) => job.step('format', async () => job.payload.width.toFixed()) });
+  queue.work({
+    resize: (job: WorkflowJob<{ width: number }>) => job.step('format', async () => job.payload.width.toFixed()),
+  });
   queue.work({
     async cleanup(job) {
       const { jobs } = await job.children('all', [{ type: 'resize', payload: { width: 1 } }]);

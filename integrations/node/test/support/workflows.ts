@@ -2,18 +2,18 @@
 
 import { appendFileSync, existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Handlers, type Job, PermanentError } from 'gq-jobs';
+import { type Handlers, PermanentError, type WorkflowJob } from 'gq-jobs';
 
 const HOUR_MS = 3_600_000;
 
 /** Adds a line to the file that the payload names, by which a test in any process sees what has run. */
-function note<Value extends string>({ payload }: Job<string>, line: Value): Value {
+function note<Value extends string>({ payload }: WorkflowJob<string>, line: Value): Value {
   appendFileSync(payload, `${line}\n`);
   return line;
 }
 
 /** Holds a step until the test creates a file. */
-async function untilReleased({ payload }: Job<string>): Promise<void> {
+async function untilReleased({ payload }: WorkflowJob<string>): Promise<void> {
   while (!existsSync(`${payload}.end`)) await sleep(10);
 }
 
