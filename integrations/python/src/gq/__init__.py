@@ -21,11 +21,25 @@ from ._errors import (
     TlsError,
     TokenError,
     UnavailableError,
+    Waiting,
 )
 from ._grant import ClientCredentialsGrant
 from ._hooks import EventName, Middleware
 from ._job import Job
-from ._models import Attempt, BatchResult, BatchStatus, JobOptions, JobState, JobStatus, NewJob, Schedule
+from ._models import (
+    Attempt,
+    BatchResult,
+    BatchStatus,
+    ChildrenResult,
+    JobOptions,
+    JobState,
+    JobStatus,
+    NewJob,
+    Schedule,
+    Step,
+    StepKind,
+    StepState,
+)
 from ._queue_models import JobCounts, QueueOptions, QueueSettings
 from ._settings import ClientOptions
 from ._worker import Worker
@@ -38,6 +52,7 @@ __all__ = [
     "BatchResult",
     "BatchStatus",
     "BrokerError",
+    "ChildrenResult",
     "Client",
     "ClientCredentialsGrant",
     "ClientOptions",
@@ -65,8 +80,12 @@ __all__ = [
     "RetryError",
     "Schedule",
     "Snooze",
+    "Step",
+    "StepKind",
+    "StepState",
     "TlsError",
     "TokenError",
     "UnavailableError",
+    "Waiting",
     "Worker",
 ]

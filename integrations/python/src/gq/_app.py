@@ -24,8 +24,15 @@ P = TypeVar("P")
 R = TypeVar("R")
 M = TypeVar("M", bound=Middleware)
 
-_HANDLER_DEFAULTS = ("timeout", "max_attempts", "backoff", "ttl", "priority", "tags")
-_EVENT_DETAILS = {"started": (), "completed": ("result",), "failed": ("error",), "snoozed": ("delay",), "released": ()}
+_HANDLER_DEFAULTS = ("timeout", "max_attempts", "backoff", "ttl", "priority", "tags", "debounce", "debounce_max")
+_EVENT_DETAILS = {
+    "started": (),
+    "completed": ("result",),
+    "failed": ("error",),
+    "snoozed": ("delay",),
+    "waiting": ("step",),
+    "released": (),
+}
 
 APPS: weakref.WeakKeyDictionary[App, None] = weakref.WeakKeyDictionary()
 """All apps of this process in the order of their creation, among which a child process finds its handlers."""
@@ -131,8 +138,8 @@ class App(Client):
     def on(self, name: EventName, listener: Callable[..., object]) -> None:
         """Calls a blocking or async function when an attempt starts or ends in a worker of this process.
 
-        It receives the job, and then the result of `completed`, the error of `failed` or the delay of `snoozed`. Its
-        errors are logged, and do not affect the job.
+        It receives the job, and then the result of `completed`, the error of `failed`, the delay of `snoozed` or the
+        step of `waiting`. Its errors are logged, and do not affect the job.
         """
         if name not in _EVENT_DETAILS:
             raise ValueError(f"event: {name!r} (expected: one of {', '.join(_EVENT_DETAILS)})")
@@ -142,15 +149,16 @@ class App(Client):
     def handler(self, type: str, *, process: bool | None = None, **defaults: Unpack[JobOptions]) -> _Decorator:
         """Registers a blocking or async function that takes (), (payload) or (payload, job) for a job type.
 
-        `timeout`, `max_attempts`, `backoff`, `ttl`, `priority` and `tags` are defaults for the jobs that are created
-        through the handler. The worker also applies `timeout` to any other job of this type that has none. `process`
-        sets whether it runs the function in a child process, and overrides the worker's `processes`.
+        `timeout`, `max_attempts`, `backoff`, `ttl`, `priority`, `tags`, `debounce` and `debounce_max` are defaults for
+        the jobs that are created through the handler. The worker also applies `timeout` to any other job of this type
+        that has none. `process` sets whether it runs the function in a child process, and overrides the worker's
+        `processes`.
         """
         if not isinstance(type, str):
             raise TypeError('The decorator needs a job type, as in @app.handler("send-mail").')
         if unsupported := [name for name in defaults if name not in _HANDLER_DEFAULTS]:
             raise TypeError(f"handler option: {unsupported[0]} (expected: one of {', '.join(_HANDLER_DEFAULTS)})")
-        job_fields(NewJob(type, **defaults), self.aio._values)
+        job_fields(NewJob(type, **(defaults | {"key": "of each job"})), self.aio._values)
 
         def register(function: Callable[..., Any], /) -> Handler[Any, Any]:
             if type in self._handlers:

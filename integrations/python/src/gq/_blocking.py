@@ -100,6 +100,7 @@ class JobHandle(Generic[R]):
     wait = _blocking(AsyncJobHandle.wait)
     cancel = _blocking(AsyncJobHandle.cancel)
     retry = _blocking(AsyncJobHandle.retry)
+    signal = _blocking(AsyncJobHandle.signal)
     run_now = _blocking(AsyncJobHandle.run_now)
 
     def __repr__(self) -> str:
@@ -147,6 +148,7 @@ class Client:
         """Enqueues the job that runs once all jobs with `batch=name` have ended. Call it after enqueueing them."""
         return JobHandle(run_to_end(self._delegate.seal_batch(name, completion)))
 
+    signal = _blocking(AsyncClient.signal)
     list_jobs = _iterating(AsyncClient.list_jobs)
     get_batch = _blocking(AsyncClient.get_batch)
     put_schedule = _blocking(AsyncClient.put_schedule)

@@ -1,7 +1,7 @@
 """The program of a child process, which runs one attempt at a time.
 
-worker: Recipe            run                                   interrupt
-child:         ready          started   progress...   ended                trace
+worker: Recipe            run                                 saved...           interrupt
+child:         ready          started   progress...   save...          ended               trace
                unusable
 """
 
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import contextvars
+import itertools
 import os
 import pickle
 import queue
@@ -19,15 +20,19 @@ import sys
 import threading
 import time
 import traceback
+from concurrent.futures import Future
+from functools import partial
 from types import FunctionType
 from typing import Any, BinaryIO, NamedTuple
 
 from ._app import Handler
+from ._codec import Json
 from ._errors import GqError
 from ._execution import Execution
 from ._job import Job
 from ._outcomes import Outcome, summary
 from ._signals import SIGNALS
+from ._steps import LOST, resolve
 from ._threads import loop_on_daemon, start_daemon
 
 LENGTH = struct.Struct("!I")
@@ -109,6 +114,8 @@ class _Server:
         self._lock = threading.Lock()
         self._current: Execution | None = None
         self._progress_sent = ""
+        self._saves: dict[int, Future[Json]] = {}
+        self._numbers = itertools.count()
 
     def serve(self) -> None:
         """Blocking handlers run on the main thread, which some libraries require."""
@@ -151,11 +158,26 @@ class _Server:
         if command == "run":
             index, fields, observed = arguments
             handler = self._handlers[index]
-            self._current = Execution(handler, Job(fields, handler._client.queue), self._loop, handler._hooks.scopes)
+            job = Job(fields, handler._client.queue)
+            self._current = Execution(handler, job, self._loop, handler._hooks.scopes, partial(self._save, job))
             self._work.put((self._current, observed))
+        elif command == "saved":
+            number, response = arguments
+            resolve(self._saves.pop(number), response)
         elif execution := self._current:
             self._send("trace", execution.trace())
             execution.interrupt()
+
+    def _save(self, job: Job, step: Json) -> Future[Json]:
+        """The worker sends the step, so that it shares requests with those of other children."""
+        saved: Future[Json] = Future()
+        with self._lock, contextlib.suppress(OSError):
+            if self._current and self._current.job is job:  # A thread can outlive its attempt.
+                self._saves[number := next(self._numbers)] = saved
+                self._connection.sendall(frame("save", number, step))
+                return saved
+        saved.set_result(LOST)
+        return saved
 
     def _report_progress(self) -> None:
         with contextlib.suppress(OSError):

@@ -11,10 +11,12 @@ import time
 from collections import deque
 from collections.abc import Callable, Coroutine, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from . import _outcomes, _watchdog
 from ._app import Handler
+from ._codec import Json
 from ._errors import GqError
 from ._lease import Lease
 from ._log import LOG
@@ -35,6 +37,7 @@ class Work:
     handler: Handler[Any, Any]
     lease: Lease
     on_call: Callable[[], None]
+    on_step: Callable[[Json, Callable[[Json], None]], None]
     on_return: Callable[[Outcome], None]
 
 
@@ -158,6 +161,8 @@ class Children:
                     work.on_call()
                 case ["progress", text]:
                     job._progress = text
+                case ["save", number, step]:
+                    work.on_step(step, partial(child.send, "saved", number))
                 case ["trace", lines]:
                     lease.trace = lines
                 case ["ended", Outcome() as outcome, details]:

@@ -140,6 +140,10 @@ class AsyncClient:
         """Returns a handle without sending a request. The key is needed only if several jobs have the id."""
         return AsyncJobHandle(self, str(id), name_of(key))
 
+    async def signal(self, id: str | UUID, name: str, value: object = True, *, key: str | UUID | None = None) -> None:
+        """Sends a signal to a job, as its handle does."""
+        await self.job(id, key=key).signal(name, value)
+
     async def list_jobs(
         self,
         *,
@@ -186,6 +190,8 @@ class AsyncClient:
         """
         if (cron is None) == (every is None):
             raise ValueError("A schedule needs either cron or every.")
+        if job.debounce is not None:
+            raise ValueError("The job of a schedule cannot be debounced.")
         rule = present({"cron": cron, "zone": zone, "every_ms": millis("every", every), "skip_if_open": skip_if_open})
         body = to_json(rule | {"job": job_fields(job, self._values)})
         await self._send_creating(Request("PUT", self._schedule_path(name), body))
@@ -316,13 +322,16 @@ class AsyncJobHandle(Generic[R]):
         return job_status(await self._client._send(self._status_request()))
 
     async def wait(self, timeout: Duration | None = None) -> JobStatus:
-        """Returns the job's status once it has ended in any state, or raises ResultTimeoutError."""
+        """Returns the job's status once it has ended in any state, or raises ResultTimeoutError.
+
+        If a debounced job is superseded, it waits for the job that runs in its place, and returns that one's status.
+        """
         limit = math.inf if timeout is None else seconds("timeout", timeout)
         deadline = time.monotonic() + limit
-        status = None
+        job, status = self, None
         while True:
             try:
-                status = await self._poll(deadline, first=status is None)
+                status = await job._poll(deadline, first=status is None)
             except ProxyError:
                 raise
             except UnavailableError as error:
@@ -330,23 +339,24 @@ class AsyncJobHandle(Generic[R]):
                     raise
                 message = f"Job {self.id!r} was not seen to end within {limit:g} s. {error}"
                 raise UnavailableUntilTimeoutError(message) from None
-            if status.ended:
+            if status.superseded_by:
+                job, status = AsyncJobHandle(self._client, status.superseded_by, status.key), None
+            elif status.ended:
                 return status
-            if time.monotonic() >= deadline:
-                advice = f" Is a worker for the type {status.type!r} running?" if status.state == "pending" else ""
-                raise ResultTimeoutError(f"Job {self.id!r} is still {status.state} after {limit:g} s.{advice}")
+            elif time.monotonic() >= deadline:
+                raise ResultTimeoutError(f"Job {job.id!r} is still {status.state} after {limit:g} s.{_advice(status)}")
 
     async def result(self, timeout: Duration | None = None) -> R:
         """Waits for the result. Raises JobFailedError, JobCancelledError, ResultDroppedError or ResultTimeoutError."""
         status = await self.wait(timeout)
         if status.state == "dead":
             cause = status.history[-1].text if status.history else "The cause was not stored."
-            raise JobFailedError(f"Job {self.id!r} is dead: {cause}", status)
+            raise JobFailedError(f"Job {status.id!r} is dead: {cause}", status)
         if status.state == "cancelled":
-            raise JobCancelledError(f"Job {self.id!r} was cancelled.", status)
+            raise JobCancelledError(f"Job {status.id!r} was cancelled.", status)
         if status.result_dropped or status.state == "ended":
             reason = status.result_dropped_reason or "a result must be JSON of at most 64 KB"
-            raise ResultDroppedError(f"Job {self.id!r} has ended, but its result was not stored: {reason}.", status)
+            raise ResultDroppedError(f"Job {status.id!r} has ended, but its result was not stored: {reason}.", status)
         return cast(R, status.result)
 
     async def cancel(self) -> bool:
@@ -364,8 +374,17 @@ class AsyncJobHandle(Generic[R]):
         await self._change("retry", repeatable=False)
 
     async def run_now(self) -> None:
-        """Ends the job's delay or backoff."""
+        """Ends the job's delay, backoff, sleep or debouncing."""
         await self._change("run-now", repeatable=False)
+
+    async def signal(self, name: str, value: object = True) -> None:
+        """Sends a signal, which the job keeps until its handler waits for it. It is safe to repeat.
+
+        Raises BrokerError with the name CONFLICT if the job is delayed or has ended, has the signal with another value,
+        or has given up waiting for it.
+        """
+        body = to_json({"name": name, "value": self._client._values.encode(value).decode()})
+        await self._change("signal", body, repeatable=True)
 
     def _path(self, *action: str) -> str:
         return self._client._queue.path + path("jobs", self.id, *action)
@@ -382,9 +401,15 @@ class AsyncJobHandle(Generic[R]):
         poll = self._client._calls.poll(self._status_request(), until, first=first)
         return job_status(await self._client._on_io_thread(poll))
 
-    async def _change(self, action: str, *, repeatable: bool) -> None:
+    async def _change(self, action: str, body: bytes | None = None, *, repeatable: bool) -> None:
         query = {"key": self.key or None}
-        await self._client._send(Request("POST", self._path(action), query=query, repeatable=repeatable))
+        await self._client._send(Request("POST", self._path(action), body, query=query, repeatable=repeatable))
+
+
+def _advice(status: JobStatus) -> str:
+    if step := status.waiting_for:
+        return f" It waits for the {step.kind} {step.name!r}."
+    return f" Is a worker for the type {status.type!r} running?" if status.state == "pending" else ""
 
 
 def _traced(fields: Json, trace: Mapping[str, str]) -> Json:

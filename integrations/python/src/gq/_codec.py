@@ -17,6 +17,8 @@ ITEMS_MAX = 1_000
 BODY_BYTES = 2 << 20
 """The size at which bulk requests are split: half of what every broker accepts."""
 RESULT_BYTES_MAX = 64 << 10
+STEP_BYTES_MAX = 64 << 10
+_YEAR = timedelta(days=366)
 
 # Brokers mark what waits indefinitely with a time in the year 9999.
 _NEVER_MS = datetime(9999, 1, 1, tzinfo=timezone.utc).timestamp() * 1000
@@ -50,6 +52,14 @@ def seconds(name: str, duration: Duration) -> float:
 
 def millis(name: str, duration: Duration | None) -> int | None:
     return None if duration is None else math.ceil(round(seconds(name, duration) * 1000, 3))
+
+
+def millis_up_to_a_year(name: str, duration: Duration) -> int:
+    if not isinstance(duration, int | float | timedelta):
+        raise TypeError(f"{name}: {duration!r} (expected: seconds or a timedelta)")
+    if seconds(name, duration) > _YEAR.total_seconds():
+        raise ValueError(f"{name}: {duration} (expected: at most {_YEAR.days} days)")
+    return millis(name, duration) or 0
 
 
 def delays_millis(name: str, delays: Duration | Sequence[Duration] | None) -> list[int | None] | None:

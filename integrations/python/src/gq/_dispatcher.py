@@ -28,6 +28,7 @@ from ._outcomes import Outcome
 from ._prefetch import Prefetch
 from ._queue import Queue
 from ._runner import Runner
+from ._saver import Saver
 
 _HOLD = 1.0
 """How long a job may wait for a handler before it is released to other workers."""
@@ -59,7 +60,8 @@ class Dispatcher:
         self._handlers = handlers
         self._concurrency = concurrency
         self._prefetch = Prefetch(concurrency, prefetch)
-        self._runner = Runner(handler_loop, children, self._announce, self._returned)
+        self.saver = Saver(queue, self._step_rejected)
+        self._runner = Runner(handler_loop, children, self.saver, self._announce, self._returned)
         self._ready: deque[Lease] = deque()
         self._ready_bytes = 0
         self._trial: Lease | None = None
@@ -296,6 +298,18 @@ class Dispatcher:
         if trial and not trial.open and not trial.settling and trial not in self.running:
             self._trial = None
 
+    def _lose(self, lease: Lease, cause: str) -> None:
+        if lease.open:
+            LOG.info("job cancelled or lease expired type=%r id=%r cause=%s", lease.job.type, lease.job.id, cause)
+            self._close(lease, _outcomes.lost())
+            if lease in self.running:
+                self._interrupt(lease)
+
+    def _step_rejected(self, lease: Lease, cause: str) -> None:
+        self._lose(lease, cause)
+        self._end_trial_if_over()
+        self._dispatch()
+
     def _reported(self, report: Report, requested_at: float, problem: Json | None) -> None:
         lease, job = report.lease, report.lease.job
         if not report.renews:
@@ -306,11 +320,8 @@ class Dispatcher:
         elif problem is None:
             lease.renewing = False
             lease.renewed(requested_at, self._loop.time())
-        elif lease.open:
-            LOG.info("job cancelled or lease expired type=%r id=%r cause=%s", job.type, job.id, problem["detail"])
-            self._close(lease, _outcomes.lost())
-            if lease in self.running:
-                self._interrupt(lease)
+        else:
+            self._lose(lease, problem["detail"])
         if report.renews or lease.suspect:
             self._end_trial_if_over()
             self._dispatch()

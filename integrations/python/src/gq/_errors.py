@@ -6,7 +6,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from ._models import JobStatus
+    from ._models import JobStatus, Step
 
 _DELAY_MAX = timedelta(days=365)
 
@@ -123,6 +123,17 @@ class Snooze(Exception):
     def __init__(self, delay: float | timedelta) -> None:
         super().__init__(delay)
         self.delay = _checked(delay)
+
+
+class Waiting(BaseException):
+    """Unwinds a handler whose job waits for `step`. It is no error, and the job waits even if it is caught."""
+
+    def __init__(self, step: Step) -> None:
+        super().__init__(step)
+        self.step = step
+
+    def __str__(self) -> str:
+        return f"The job waits for the {self.step.kind} {self.step.name!r}."
 
 
 def _checked(delay: float | timedelta) -> timedelta:

@@ -11,7 +11,7 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 from ._job import Job
 
 Middleware: TypeAlias = Callable[[Job, Callable[[], Any]], Any]
-EventName: TypeAlias = Literal["started", "completed", "failed", "snoozed", "released"]
+EventName: TypeAlias = Literal["started", "completed", "failed", "snoozed", "waiting", "released"]
 
 
 class Layer(NamedTuple):

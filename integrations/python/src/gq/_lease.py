@@ -29,6 +29,8 @@ class Lease:
         self.suspect: bool = fields["isolation"] != "none"
         self.exclusive: bool = fields["isolation"] == "exclusive"
         self.size: int = record.get("value", {}).get("size", 0)
+        for step in fields.get("steps", ()):
+            self.size += len(step.get("value", ""))
         self.received_at = received_at
         self.started_at: float | None = None
         """When the job was given a slot."""

@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import time
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from ._codec import Json, present
 from ._errors import BrokerError, NotFoundError
+from ._memory_steps import StepTable, end_wait
 from ._values import FORMAT_HEADER
 
 WORKER = "in-memory"
-_OPTIONS = ("tags", "headers", "timeout_ms", "max_attempts", "backoff_ms", "ttl_ms")
+_OPTIONS = ("tags", "headers", "timeout_ms", "max_attempts", "backoff_ms", "ttl_ms", "debounce_ms", "debounce_max_ms")
 _DEFAULT_SETTINGS: Json = {
     "lease_ms": 30_000,
     "max_attempts": 5,
@@ -39,6 +40,14 @@ class StoredJob:
     report: Json = field(default_factory=dict)
     """The fields of its status that attempts set."""
     history: list[Json] = field(default_factory=list)
+    started: bool = False
+    steps: StepTable = field(default_factory=StepTable)
+    awaited: Json | None = None
+    """The last step that was waiting when it was saved. It holds the job once the attempt is released."""
+    series_ms: int = 0
+    """When the first job of its debounced series was enqueued."""
+    predecessor: StoredJob | None = None
+    """The last job with its key and type that started, and has to end first."""
 
     @property
     def id(self) -> str:
@@ -58,12 +67,17 @@ class StoredJob:
 
 
 class MemoryQueue:
-    """Not thread-safe. Its clock jumps to the due time of each job that starts."""
+    """Not thread-safe. Its clock jumps to the due time of each job that starts, but ends no wait for a signal."""
 
     def __init__(self) -> None:
         self.settings = dict(_DEFAULT_SETTINGS)
         self.jobs: dict[tuple[str, str], StoredJob] = {}
         self.schedules: dict[str, Json] = {}
+        self.revision = 0
+        """Increases whenever an attempt changes which other jobs can start, or its own job has to run again."""
+        self._batches: defaultdict[str | None, list[StoredJob]] = defaultdict(list)
+        self._parents: dict[str, StoredJob] = {}
+        self._last_debounced: dict[tuple[str, str], StoredJob] = {}
         self._skipped_ms = 0
 
     @property
@@ -77,6 +91,12 @@ class MemoryQueue:
             return {"id": job.id, "created": False} | ({} if known.type == job.type else {"known_type": known.type})
         job.report["enqueued_ms"] = self.now_ms
         self.jobs[job.id, job.key] = job
+        if known and "batch" in known.fields:
+            self._batches[known.fields["batch"]].remove(known)
+        if "batch" in fields:
+            self._batches[fields["batch"]].append(job)
+        if "debounce_ms" in fields:
+            self._debounce(job)
         return {"id": job.id, "created": True}
 
     def find(self, id: str, key: object) -> StoredJob:
@@ -90,12 +110,26 @@ class MemoryQueue:
         return found[0]
 
     def members(self, batch: str | None) -> list[StoredJob]:
-        return [job for job in self.jobs.values() if job.fields.get("batch") == batch] if batch else []
+        return self._batches.get(batch, [])
+
+    def is_child(self, job: StoredJob) -> bool:
+        return job.fields.get("batch") in self._parents
+
+    def needed_by(self, job: StoredJob) -> set[StoredJob]:
+        """Returns the job and those that have to end before it can."""
+        needed, unvisited = set(), [job]
+        while unvisited:
+            if (each := unvisited.pop()) not in needed and not each.ended:
+                needed.add(each)
+                batches = [each.awaited_batch, *(step["batch"] for step in each.steps.waiting("children"))]
+                unvisited += [member for batch in batches for member in self.members(batch)]
+                unvisited += filter(None, [each.predecessor])
+        return needed
 
     def startable(self) -> Iterator[StoredJob]:
         """Includes the jobs that are not due yet."""
         if not self.settings["paused"]:
-            yield from (job for job in self.jobs.values() if job.state == "pending" and not self._awaits_batch(job))
+            yield from (job for job in self.jobs.values() if job.state == "pending" and not self._is_blocked(job))
 
     def order(self, job: StoredJob, now_ms: int) -> tuple[int, int]:
         return max(0, job.due_ms - now_ms - self._skipped_ms), -job.fields.get("priority", 0)
@@ -103,22 +137,54 @@ class MemoryQueue:
     def change(self, job: StoredJob, action: str) -> None:
         state = self.state(job)
         if action == "cancel" and not job.ended:
-            job.state, job.report["ended_ms"] = "cancelled", self.now_ms
+            self._end(job, "cancelled")
         elif action == "retry" and state == "dead":
             job.state, job.attempts, job.due_ms, job.report = "pending", 0, self.now_ms, {}
             job.report["enqueued_ms"] = self.now_ms
             job.history.clear()
-        elif action == "run-now" and state == "scheduled" and not self._awaits_batch(job):
+            job.fields = {name: value for name, value in job.fields.items() if not name.startswith("debounce")}
+        elif action == "run-now" and state == "scheduled" and not self._is_blocked(job):
             job.due_ms = self.now_ms
+            if step := self.waiting_for(job):
+                end_wait(step, self.now_ms)
         else:
-            raise BrokerError("GQ-2102", "CONFLICT", f"Job {job.id!r} is {state}.")
+            raise _conflict(f"Job {job.id!r} is {state}.")
+
+    def signal(self, job: StoredJob, name: str, value: str) -> None:
+        step = job.steps.find("signal", name)
+        if step and step["state"] == "completed":
+            if step["value"] != value:
+                raise _conflict(f"Job {job.id!r} already has the signal {name!r} with another value.")
+        elif step and step["state"] == "timed_out":
+            raise _conflict(f"The wait of job {job.id!r} for the signal {name!r} has timed out.")
+        elif job.ended or (self.state(job) == "scheduled" and not job.started and "debounce_ms" not in job.fields):
+            raise _conflict(f"Job {job.id!r} is {self.state(job)}.")
+        else:
+            job.steps.complete("signal", name, value, self.now_ms)
+
+    def save(self, job: StoredJob, fields: Json) -> Json:
+        """Returns a SavedStep, or raises BrokerError."""
+        if job.state != "in_flight":
+            raise BrokerError("GQ-1702", "LEASE_LOST", f"Job {job.id!r} is {job.state}.")
+        known = len(job.steps)
+        step = job.steps.save(fields, self.now_ms)
+        if len(job.steps) > known:
+            job.attempts = 0
+        if step["kind"] == "children":
+            self._parents[step["batch"]] = job
+        if step["state"] == "waiting":
+            job.awaited = step
+        return {"step": dict(step), "attempt": job.attempts + 1}
 
     def start(self, job: StoredJob) -> Json:
         """Returns the lease."""
         self._skipped_ms += max(0, job.due_ms - self.now_ms)
-        job.state, job.report["started_ms"] = "in_flight", self.now_ms
+        job.state, job.started, job.awaited, job.report["started_ms"] = "in_flight", True, None, self.now_ms
+        for step in job.steps.waiting("sleep"):
+            if step["until_ms"] <= self.now_ms:
+                end_wait(step, self.now_ms)
         counts = self.batch_counts(job.awaited_batch) | {"batch": job.awaited_batch} if job.awaited_batch else None
-        return lease(job.fields, job.attempts + 1, counts)
+        return lease(job.fields, job.attempts + 1, counts, job.steps.copies())
 
     def settle(self, job: StoredJob, settlement: Json) -> None:
         if job.state != "in_flight":
@@ -126,8 +192,12 @@ class MemoryQueue:
         ((kind, details),) = settlement.items()
         if kind == "release":
             job.state, job.due_ms = "pending", self.now_ms + details["delay_ms"]
+            self._end_wait_for_children(job)
+            if (step := self.waiting_for(job)) and step["kind"] == "sleep":
+                job.due_ms = step["until_ms"]
+            self.revision += 1
             return
-        job.attempts += 1
+        job.attempts, job.awaited = job.attempts + 1, None
         if details or job.history:
             job.history.append({"ended_ms": self.now_ms, "worker": WORKER, "text": next(iter(details.values()), "")})
         if kind == "complete":
@@ -138,16 +208,23 @@ class MemoryQueue:
             job.state = "pending" if details.get("retry", True) and job.attempts < limit else "dead"
             job.due_ms = self.now_ms + details.get("delay_ms", self._backoff_ms(job))
         if job.ended:
-            job.report["ended_ms"] = self.now_ms
+            self._end(job, job.state)
+        else:
+            self.revision += 1
 
     def state(self, job: StoredJob) -> str:
-        waits = job.state == "pending" and (job.due_ms > self.now_ms or self._awaits_batch(job))
+        waits = job.state == "pending" and (job.due_ms > self.now_ms or self._is_blocked(job))
         return "scheduled" if waits else job.state
+
+    def waiting_for(self, job: StoredJob) -> Json | None:
+        step = job.awaited
+        return step if step and step["state"] == "waiting" and job.state == "pending" else None
 
     def status(self, job: StoredJob) -> Json:
         payload, format = stored_payload(job.fields)
         options = {name: job.fields.get(name) for name in _OPTIONS}
-        return self.summary(job) | present(options | {"payload": payload, "payload_format": format})
+        details = {"payload": payload, "payload_format": format, "steps": job.steps.copies()}
+        return self.summary(job) | present(options | details)
 
     def summary(self, job: StoredJob) -> Json:
         """Returns the status as a list shows it."""
@@ -161,7 +238,8 @@ class MemoryQueue:
             "attempts": job.attempts,
             "history": job.history.copy(),
             "batch": job.fields.get("batch"),
-            "due_ms": job.due_ms if state == "scheduled" and not self._awaits_batch(job) else None,
+            "due_ms": job.due_ms if state == "scheduled" and not self._is_blocked(job) else None,
+            "waiting_for": dict(step) if state == "scheduled" and (step := self.waiting_for(job)) else None,
         }
         return present(fields | job.report)
 
@@ -174,13 +252,53 @@ class MemoryQueue:
         states = Counter(job.state if job.ended else "open" for job in self.members(name))
         return {state: states[state] for state in ("open", "completed", "dead", "cancelled")}
 
-    def _awaits_batch(self, job: StoredJob) -> bool:
-        return not all(member.ended for member in self.members(job.awaited_batch))
+    def _debounce(self, job: StoredJob) -> None:
+        job.series_ms = self.now_ms
+        if last := self._last_debounced.get((job.key, job.type)):
+            job.predecessor = last if last.started else last.predecessor
+            if not last.started and not last.ended:
+                job.series_ms = last.series_ms
+                last.report["superseded_by"] = job.id
+                last.history.append({"ended_ms": self.now_ms, "worker": "", "text": f"superseded by {job.id}"})
+                self._end(last, "cancelled")
+        job.due_ms = self.now_ms + job.fields["debounce_ms"]
+        if "debounce_max_ms" in job.fields:
+            job.due_ms = min(job.due_ms, job.series_ms + job.fields["debounce_max_ms"])
+        self._last_debounced[job.key, job.type] = job
+
+    def _end(self, job: StoredJob, state: str) -> None:
+        job.state, job.awaited, job.report["ended_ms"] = state, None, self.now_ms
+        batch = job.fields.get("batch")
+        if "debounce_ms" in job.fields or (batch and not self._is_open(batch)):
+            self.revision += 1
+            if batch in self._parents:
+                self._end_wait_for_children(self._parents[batch])
+
+    def _end_wait_for_children(self, parent: StoredJob) -> None:
+        for step in parent.steps.waiting("children"):
+            if not self._is_open(step["batch"]):
+                step["batch_result"] = self.batch_counts(step["batch"]) | {"batch": step["batch"]}
+                end_wait(step, self.now_ms)
+
+    def _is_blocked(self, job: StoredJob) -> bool:
+        """Whether it waits for something other than time."""
+        if step := self.waiting_for(job):
+            return bool(step["kind"] != "sleep")
+        follows = not job.started and job.predecessor is not None and not job.predecessor.ended
+        return follows or self._is_open(job.awaited_batch)
+
+    def _is_open(self, batch: str | None) -> bool:
+        # The last members usually end last.
+        return not all(member.ended for member in reversed(self.members(batch)))
 
     def _backoff_ms(self, job: StoredJob) -> int:
         if delays := job.fields.get("backoff_ms") or self.settings["retry_ms"]:
             return int(delays[min(job.attempts, len(delays)) - 1])
         return int(min(self.settings["retry_first_ms"] << (job.attempts - 1), self.settings["retry_max_ms"]))
+
+
+def _conflict(detail: str) -> BrokerError:
+    return BrokerError("GQ-2102", "CONFLICT", detail)
 
 
 def not_found(kind: str, name: str) -> NotFoundError:
@@ -195,7 +313,7 @@ def stored_payload(fields: Json) -> tuple[Json | None, str | None]:
     return (_text(fields["payload"]), "json") if "payload" in fields else (None, None)
 
 
-def lease(fields: Json, attempt: int, batch_result: Json | None) -> Json:
+def lease(fields: Json, attempt: int, batch_result: Json | None, steps: list[Json]) -> Json:
     payload, format = stored_payload(fields)
     headers = present({**fields.get("headers", {}), FORMAT_HEADER: format})
     record = {
@@ -206,7 +324,7 @@ def lease(fields: Json, attempt: int, batch_result: Json | None) -> Json:
         "headers": [{"name": name, "value": _text(value)} for name, value in headers.items()],
     }
     identity = {"job_id": str(fields["id"]), "type": fields.get("type"), "batch": fields.get("batch")}
-    return present(identity | {"attempt": attempt, "batch_result": batch_result, "record": record})
+    return present(identity | {"attempt": attempt, "batch_result": batch_result, "record": record, "steps": steps})
 
 
 def _text(value: object) -> Json:

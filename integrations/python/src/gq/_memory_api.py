@@ -10,6 +10,7 @@ from urllib.parse import unquote
 from ._codec import Json, present, stored_bytes
 from ._errors import BrokerError
 from ._memory import MemoryQueue, not_found, stored_payload
+from ._steps import invalid_name, is_name
 from ._transport import Request
 
 _JOB_BYTES_MAX = 1 << 20
@@ -27,6 +28,11 @@ def respond(queue: MemoryQueue, request: Request) -> Json:
             return {"items": _list_jobs(queue, request.query)}
         case "GET", "jobs", id:
             return queue.status(queue.find(id, request.query["key"]))
+        case "POST", "jobs", id, "signal":
+            if not is_name(body["name"]):
+                raise _invalid(invalid_name(body["name"]))
+            queue.signal(queue.find(id, request.query["key"]), body["name"], body["value"])
+            return {}
         case "POST", "jobs", id, action:
             queue.change(queue.find(id, request.query["key"]), action)
             return {}

@@ -5,13 +5,28 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime, timedelta
-from typing import Any, Literal, TypeAlias, TypedDict
+from typing import Any, Generic, Literal, TypeAlias, TypedDict, TypeVar
 from uuid import UUID
 
-from ._codec import Duration, Json, delays_millis, epoch_millis, instant, millis, present, span, stored_bytes
+from ._codec import (
+    Duration,
+    Json,
+    delays_millis,
+    epoch_millis,
+    instant,
+    millis,
+    millis_up_to_a_year,
+    present,
+    span,
+    stored_bytes,
+)
 from ._values import Values, decode
 
 JobState: TypeAlias = Literal["scheduled", "pending", "in_flight", "completed", "dead", "cancelled", "ended"]
+StepKind: TypeAlias = Literal["step", "checkpoint", "sleep", "signal", "children"]
+StepState: TypeAlias = Literal["starting", "waiting", "completed", "timed_out"]
+
+H = TypeVar("H")
 
 
 class JobOptions(TypedDict, total=False):
@@ -30,6 +45,8 @@ class JobOptions(TypedDict, total=False):
     replace: bool | None
     backoff: Duration | Sequence[Duration] | None
     ttl: Duration | None
+    debounce: Duration | None
+    debounce_max: Duration | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +69,8 @@ class NewJob:
     replace: bool | None = None
     backoff: Duration | Sequence[Duration] | None = None
     ttl: Duration | None = None
+    debounce: Duration | None = None
+    debounce_max: Duration | None = None
 
 
 def name_of(name: str | UUID | None) -> str | None:
@@ -79,7 +98,23 @@ def job_fields(job: NewJob, values: Values) -> Json:
     }
     if fields["ttl_ms"] == 0:  # A broker would take it for no limit.
         raise ValueError(f"ttl: {job.ttl} (expected: a positive duration, or None for no limit)")
+    if job.debounce is not None or job.debounce_max is not None:
+        fields |= _debounce_fields(job)
     return present(fields) | values.payload_fields(job.payload)
+
+
+def _debounce_fields(job: NewJob) -> Json:
+    if job.debounce is None:
+        raise ValueError("The option debounce_max needs debounce.")
+    if not job.key:
+        raise ValueError("A debounced job needs a key, which names its series.")
+    if job.delay or job.run_at:
+        raise ValueError("A debounced job can have no delay or run_at.")
+    wait_ms = millis_up_to_a_year("debounce", job.debounce)
+    max_ms = None if job.debounce_max is None else millis_up_to_a_year("debounce_max", job.debounce_max)
+    if max_ms is not None and max_ms < wait_ms:
+        raise ValueError(f"debounce_max: {job.debounce_max} (expected: >= debounce, which is {job.debounce})")
+    return {"debounce_ms": wait_ms, "debounce_max_ms": max_ms}
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,8 +127,46 @@ class Attempt:
 
 
 @dataclass(frozen=True, slots=True)
+class Step:
+    """Something that a job's handler has done or waits for. Its kind and name identify it within the job."""
+
+    kind: StepKind
+    name: str
+    state: StepState
+    started_at: datetime | None = field(repr=False)
+    ended_at: datetime | None = field(repr=False)
+    until: datetime | None = field(repr=False)
+    """Approximately when a sleep or the wait for a signal ends, while it is waiting."""
+    batch: str | None = field(repr=False)
+    """The batch of children."""
+    batch_result: BatchResult | None = field(repr=False)
+    """How the children ended, once the step has completed."""
+    raw_value: bytes = field(repr=False)
+    value_format: str | None = field(repr=False)
+
+    @property
+    def value(self) -> Any:
+        return decode(self.raw_value, self.value_format)
+
+
+def step(fields: Json) -> Step:
+    return Step(
+        kind=fields["kind"],
+        name=fields["name"],
+        state=fields["state"],
+        started_at=instant(fields["started_ms"]),
+        ended_at=instant(fields.get("ended_ms")),
+        until=instant(fields.get("until_ms")),
+        batch=fields.get("batch"),
+        batch_result=batch_result(fields["batch_result"]) if "batch_result" in fields else None,
+        raw_value=fields.get("value", "").encode(),
+        value_format=fields.get("value_format"),
+    )
+
+
+@dataclass(frozen=True, slots=True)
 class JobStatus:
-    """What the queue knows about a job. Lists omit the payload, and the options from `tags` on."""
+    """What the queue knows about a job. Lists omit the payload, the steps, and the options from `tags` on."""
 
     id: str
     key: str
@@ -108,7 +181,7 @@ class JobStatus:
     started_at: datetime | None
     ended_at: datetime | None
     due_at: datetime | None
-    """The end of its delay or backoff. None for a completion job that waits for its batch."""
+    """The end of its delay, backoff, debouncing or wait. None for a job that waits for a batch."""
     result_dropped: bool
     history: Sequence[Attempt] = field(repr=False)
     raw_payload: bytes = field(repr=False)
@@ -123,6 +196,14 @@ class JobStatus:
     max_attempts: int | None = field(default=None, repr=False)
     backoff: Sequence[timedelta] = field(default=(), repr=False)
     ttl: timedelta | None = field(default=None, repr=False)
+    debounce: timedelta | None = field(default=None, repr=False)
+    debounce_max: timedelta | None = field(default=None, repr=False)
+    steps: Sequence[Step] = field(default=(), repr=False)
+    """In the order in which they were first stored."""
+    waiting_for: Step | None = None
+    """The step that a scheduled job waits for."""
+    superseded_by: str | None = None
+    """For a debounced job that was cancelled, the id of the later job with the same key that runs in its place."""
 
     @property
     def ended(self) -> bool:
@@ -165,6 +246,11 @@ def job_status(fields: Json) -> JobStatus:
         max_attempts=fields.get("max_attempts"),
         backoff=[timedelta(milliseconds=each) for each in fields.get("backoff_ms", ())],
         ttl=span(fields.get("ttl_ms")),
+        debounce=span(fields.get("debounce_ms")),
+        debounce_max=span(fields.get("debounce_max_ms")),
+        steps=[*map(step, fields.get("steps", ()))],
+        waiting_for=step(fields["waiting_for"]) if "waiting_for" in fields else None,
+        superseded_by=fields.get("superseded_by"),
     )
 
 
@@ -180,6 +266,13 @@ class BatchResult:
 
 def batch_result(fields: Json) -> BatchResult:
     return BatchResult(fields["batch"], fields["completed"], fields["dead"], fields["cancelled"])
+
+
+@dataclass(frozen=True, slots=True)
+class ChildrenResult(BatchResult, Generic[H]):
+    """How the children of a job ended. `jobs` has their handles, in the order in which they were passed."""
+
+    jobs: Sequence[H] = field(repr=False)
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ from types import FrameType, TracebackType
 from typing import NamedTuple
 
 from ._codec import RESULT_BYTES_MAX, Json, millis, shorten
-from ._errors import GqError, PermanentError, RetryError, Snooze
+from ._errors import GqError, PermanentError, RetryError, Snooze, Waiting
 from ._hooks import EventName
 from ._job import Job
 from ._log import LOG
@@ -57,6 +57,12 @@ def _result_fields(result: object, values: Values) -> Json:
 
 def release(delay: float = 0) -> Outcome:
     return Outcome({"release": {"delay_ms": int(delay * 1000)}}, "released")
+
+
+def waiting(job: Job, halt: Waiting) -> Outcome:
+    """The broker knows from the saved step what the released job waits for."""
+    LOG.debug("job waiting type=%r id=%r %s=%r", job.type, job.id, halt.step.kind, halt.step.name)
+    return Outcome(release().settlement, "waiting", (halt.step,))
 
 
 def lost() -> Outcome:

@@ -7,16 +7,20 @@ import contextvars
 import time
 from collections import deque
 from collections.abc import Callable, Sequence
+from concurrent.futures import Future
 from functools import partial
 from typing import Any, Generic, TypeVar
 
 from . import _outcomes
 from ._app import Handler
 from ._children import Children, Work
+from ._codec import Json
 from ._execution import Execution
 from ._lease import Lease
 from ._outcomes import Outcome
 from ._pool import Pool
+from ._saver import Saver
+from ._steps import resolve
 
 T = TypeVar("T")
 
@@ -54,15 +58,18 @@ class Runner:
         self,
         handler_loop: asyncio.AbstractEventLoop,
         children: Children,
+        saver: Saver,
         on_call: Callable[[Lease], None],
         on_return: Callable[[Lease, Outcome], None],
     ) -> None:
         self._handler_loop = handler_loop
         self._children = children
+        self._saver = saver
         self._context = contextvars.copy_context()
         self._on_return = on_return
         self._calls = _Mailbox(asyncio.get_running_loop(), on_call)
         self._returns = _Mailbox(asyncio.get_running_loop(), self._returned)
+        self._saves = _Mailbox(asyncio.get_running_loop(), self._add_save)
         self._for_loop = _Mailbox(handler_loop, self._start_task)
         self._pool = Pool("gq-handler")
         self._executions: dict[Lease, Execution] = {}
@@ -71,10 +78,12 @@ class Runner:
     def start(self, handler: Handler[Any, Any], lease: Lease) -> None:
         if self._children.runs(handler):
             lease.in_child = True
-            on_call = partial(self._calls.put, lease)
-            self._children.start(Work(handler, lease, on_call, lambda outcome: self._returns.put((lease, outcome))))
+            on_call, on_step = partial(self._calls.put, lease), partial(self._saver.add, lease)
+            work = Work(handler, lease, on_call, on_step, lambda outcome: self._returns.put((lease, outcome)))
+            self._children.start(work)
             return
-        execution = self._executions[lease] = Execution(handler, lease.job, self._handler_loop, handler._hooks.scopes)
+        execution = Execution(handler, lease.job, self._handler_loop, handler._hooks.scopes, partial(self._save, lease))
+        self._executions[lease] = execution
         context = execution.context(self._context)
         observed = bool(handler._hooks.listeners)
         if execution.needs_thread:
@@ -95,6 +104,15 @@ class Runner:
 
     def close(self) -> None:
         self._pool.close()
+
+    def _save(self, lease: Lease, step: Json) -> Future[Json]:
+        saved: Future[Json] = Future()
+        self._saves.put((lease, step, saved))
+        return saved
+
+    def _add_save(self, save: tuple[Lease, Json, Future[Json]]) -> None:
+        lease, step, saved = save
+        self._saver.add(lease, step, partial(resolve, saved))
 
     def _returned(self, returned: tuple[Lease, Outcome]) -> None:
         self._on_threads.discard(returned[0])

@@ -52,7 +52,7 @@ class Session:
         dispatcher = self._dispatcher
         leasing = asyncio.create_task(self._lease_jobs())
         sending = asyncio.create_task(dispatcher.outbox.run())
-        tasks = [leasing, sending, asyncio.create_task(self._tick())]
+        tasks = [leasing, sending, asyncio.create_task(dispatcher.saver.run()), asyncio.create_task(self._tick())]
         try:
             await self._until(lambda: self._drain_deadline is not None or any(task.done() for task in tasks))
             stop_worker()

@@ -12,7 +12,7 @@ from ._app import App
 from ._blocking import Client
 from ._client import AsyncClient
 from ._codec import Json, present
-from ._errors import BrokerError, Snooze
+from ._errors import BrokerError, Snooze, Waiting
 from ._job import Job
 from ._outcomes import summary
 
@@ -98,7 +98,7 @@ class _Tracing:
         ) as span:
             try:
                 yield
-            except Snooze:
+            except (Snooze, Waiting):
                 raise
             except BaseException as error:
                 name = error.name if isinstance(error, BrokerError) else type(error).__name__
