@@ -7,7 +7,8 @@ from collections.abc import Iterator
 import pytest
 
 import gq
-from harness import HOME, OFFSET, Broker, Secured, dev_broker, run
+from gq.testing import InMemoryQueue
+from harness import HOME, OFFSET, Backend, Broker, Secured, dev_broker, run
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
@@ -33,6 +34,15 @@ def app(broker: Broker, queue: str) -> gq.App:
     """An app on a new queue with one partition, a short backoff and a lease that outlasts any stall."""
     broker.create_queue(queue, lease_ms=600_000)
     return gq.App(queue, url=broker.url)
+
+
+@pytest.fixture(params=["broker", "memory"])
+def backend(request: pytest.FixtureRequest) -> Iterator[Backend]:
+    if request.param == "broker":
+        yield Backend(request.getfixturevalue("app"))
+    else:
+        with InMemoryQueue(app := gq.App()) as memory:
+            yield Backend(app, memory)
 
 
 @pytest.fixture(scope="session")

@@ -19,6 +19,7 @@ from typing import Any, TypeVar
 from unittest import mock
 
 import gq
+from gq.testing import InMemoryQueue
 
 T = TypeVar("T")
 
@@ -135,6 +136,23 @@ def working(app: gq.App, **options: Any) -> Iterator[Future[None]]:
         finally:
             worker.stop()
     running.result()
+
+
+@dataclass
+class Backend:
+    """An app whose jobs are in a broker or, if there is `memory`, in that."""
+
+    app: gq.App
+    memory: InMemoryQueue | None = None
+
+    def working(self) -> contextlib.AbstractContextManager[object]:
+        return contextlib.nullcontext() if self.memory else working(self.app)
+
+    def waiting(self, job: gq.JobHandle[Any], name: str) -> gq.JobStatus:
+        """Returns the job's status once it waits for this step."""
+        if self.memory:
+            self.memory.run()
+        return eventually(lambda: now if (step := (now := job.status()).waiting_for) and step.name == name else None)
 
 
 @contextlib.contextmanager

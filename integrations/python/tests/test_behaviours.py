@@ -6,14 +6,18 @@ import base64
 import itertools
 import json
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import nullcontext
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 import gq
-from harness import HOME, PATIENCE, Broker, eventually, working
+import workflow_app
+from gq.testing import InMemoryQueue
+from harness import HOME, PATIENCE, Backend, Broker, WorkerProcess, eventually, working
+from workflow_app import noted
 
 TABLE = json.loads((HOME / "integrations/behaviours.json").read_text(encoding="utf-8"))
 FAILURES: dict[str, Callable[[], Exception]] = {
@@ -75,6 +79,45 @@ def test_attempts(broker: Broker, queue: str, row: dict[str, Any]) -> None:
     assert re.search(row.get("dropped", "^$"), status.result_dropped_reason or "")
     with pytest.raises(gq.JobTypeConflictError):
         app.enqueue("other", id=job.id)
+
+
+@pytest.fixture(scope="module", params=["threads", "processes", "gevent", "memory"])
+def workflows(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Backend | None]:
+    """A client of a queue on which the module workflow_app runs, or None for the in-memory queue."""
+    if request.param == "memory":
+        yield None
+        return
+    broker, queue = request.getfixturevalue("broker"), f"workflows-{request.param}"
+    broker.create_queue(queue, retry_first_ms=3_600_000, retry_max_ms=3_600_000, lease_ms=600_000)
+    options = ["--processes"] if request.param == "processes" else []
+    module = "gevent_app" if request.param == "gevent" else "workflow_app"
+    with WorkerProcess(broker.url, queue, tmp_path_factory.mktemp("worker") / "log", *options, module=module):
+        yield Backend(gq.App(queue, url=broker.url))
+
+
+@pytest.mark.parametrize("handler", ["program", "program-async"])
+@pytest.mark.parametrize("row", TABLE["workflows"], ids=lambda row: row["name"])
+def test_workflows(workflows: Backend | None, handler: str, row: dict[str, Any], tmp_path: Path) -> None:
+    expected = [event for ending in row["events"] for event in ("started", ending)]
+    with nullcontext() if workflows else InMemoryQueue(workflow_app.app) as memory:
+        backend = workflows or Backend(workflow_app.app, memory)
+        options = _options(row.get("options", {}))
+        job = backend.app.enqueue(handler, row["program"], headers={"journal": str(tmp_path)}, **options)
+        if signal := row.get("signal"):
+            backend.waiting(job, signal["name"])
+            job.signal(signal["name"], signal["value"])
+        if memory and row.get("result") == "timeout":
+            memory.run()
+            memory.time_out(job)
+        if row.get("retry"):
+            assert job.wait(PATIENCE).state == "dead"
+            job.retry()
+        status = job.wait(PATIENCE)
+    eventually(lambda: len(noted(tmp_path, "events")) >= len(expected))
+
+    assert (status.state, status.result) == (row["state"], row.get("result"))
+    assert (noted(tmp_path, "ran"), noted(tmp_path, "events")) == (row["ran"], expected)
+    assert "cause" not in row or row["cause"] in status.history[-1].text.splitlines()[0]
 
 
 def _describe(payload: object) -> str:

@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 
 import gq
-from harness import HOME, OFFSET, PATIENCE, Broker, WorkerProcess, django_site, eventually, run
+from harness import HOME, OFFSET, PATIENCE, Backend, Broker, WorkerProcess, django_site, eventually, run
+from workflow_app import noted
 
 BROKERS = {node: Broker(OFFSET + 10 + node - 1) for node in (1, 2, 3)}
 
@@ -71,6 +72,30 @@ def test_django_shop_ships_every_order_although_a_broker_is_killed(
         assert [worker.exit_code() for worker in workers] == [0, 0]
 
     assert {job.id for job in client.list_jobs(type="charge")} == set(placed)
+
+
+@pytest.mark.slow
+def test_workflow_repeats_no_finished_step_although_its_worker_and_leader_are_killed(
+    cluster: dict[int, int], queue: str, tmp_path: Path
+) -> None:
+    BROKERS[1].create_queue(queue, lease_ms=3_000)
+    leader = eventually(lambda: BROKERS[1].api("GET", f"/partitions?topic={queue}")["items"][0].get("leader"))
+    urls = ",".join(BROKERS[node].url for node in sorted(BROKERS, key=lambda node: node != leader))
+    app = gq.App(queue, url=urls, retry_timeout=PATIENCE)
+    job = app.enqueue("order", 30, headers={"journal": str(tmp_path)})
+
+    with WorkerProcess(urls, queue, tmp_path / "first", module="workflow_app") as first:
+        eventually(lambda: "pack" in noted(tmp_path, "ran"))
+        os.kill(cluster[leader], signal.SIGKILL)
+    with WorkerProcess(urls, queue, tmp_path / "second", module="workflow_app"):
+        Backend(app).waiting(job, "approval")
+    job.signal("approval", "ada")
+    with WorkerProcess(urls, queue, tmp_path / "third", module="workflow_app") as third:
+        assert job.result(PATIENCE) == [first.process.pid, "ada", 30, third.process.pid]
+
+    assert noted(tmp_path, "ran") == ["charge", "pack", "ship"]
+    assert [step.name for step in job.status().steps] == ["charge", "pack", "pause", "approval", "parcels", "ship"]
+    assert len(list(app.list_jobs(type="part"))) == 30
 
 
 @pytest.mark.slow

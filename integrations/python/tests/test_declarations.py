@@ -63,6 +63,12 @@ def length(text: str) -> int: return len(text)
 @app.handler("name")
 async def name(number: int, job: gq.Job) -> str: return job.id
 
+async def workflow(job: gq.Job) -> None:
+    assert_type(job.step("a", lambda: 1), int)
+    assert_type(await job.step_async("b", lambda: app.aio.delete_schedule("s")), bool)
+    assert_type(await job.step_async("c", lambda: "text"), str)
+    assert_type(job.children("d", [length.new_job("a")]).jobs[0].status(), gq.JobStatus)
+
 async def use() -> None:
     assert_type(length.enqueue("a", delay=1).result(), int)
     assert_type(await (await name.enqueue_async(1)).result(), str)

@@ -77,6 +77,19 @@ def test_links_only_starts_new_traces_and_schedules_carry_none(app: gq.App) -> N
     assert (fired.parent, fired.links) == (None, ())
 
 
+def test_wait_is_no_error_and_children_continue_the_trace(app: gq.App) -> None:
+    traces = Traces(app)
+    child = app.handler("child")(lambda: None)
+    app.handler("parent")(lambda _, job: job.children("all", [child.new_job()]).completed)
+
+    with working(app):
+        assert app.enqueue("parent").result(PATIENCE) == 1
+
+    spans = traces.named("process")
+    assert [span.status.is_ok for span in spans] == [True] * 3
+    assert len({span.context.trace_id for span in spans}) == 1
+
+
 def test_rejected_send_names_its_error(app: gq.App) -> None:
     traces = Traces(app)
     with pytest.raises(gq.BrokerError):

@@ -9,6 +9,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
+from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from json import dumps, loads
 from unittest import mock
@@ -46,6 +47,8 @@ def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator
                 return
             if selected == "unknown-field":
                 body = body.replace(b"result_dropped", b"result_unknown")
+            if selected == "unknown-path":
+                self.path += "-unknown"
             format = {"Gq-Job-Format": self.headers["Gq-Job-Format"]}
             try:
                 response = broker.api(self.command, self.path.removeprefix("/api/v1"), loads(body or "null"), format)
@@ -388,3 +391,54 @@ def test_worker_that_cannot_settle_stops_leasing(broker: Broker, queue: str) -> 
             assert broker.depth(queue)["leased"] < 4_500
             healed.set()
             eventually(lambda: broker.depth(queue)["acknowledged"] == 10_000)
+
+
+def test_steps_share_requests_and_are_sent_again_after_a_lost_response(app: gq.App, broker: Broker) -> None:
+    sizes: list[int] = []
+    ran: list[int] = []
+
+    def fault(path: str, body: bytes) -> str | None:
+        if not path.endswith("/steps"):
+            return None
+        sizes.append(len(loads(body)["items"]))
+        return "lose-response" if len(sizes) == 1 else "413" if sizes[-1] > 20 else None
+
+    def run(number: int) -> int:
+        ran.append(number)
+        return number
+
+    with proxy(broker, fault) as url:
+        proxied = gq.App(app.queue, url=url)
+
+        @proxied.handler("t", max_attempts=1)
+        async def handle(_: None, job: gq.Job) -> int:
+            return sum(await asyncio.gather(*(job.step_async(str(n), partial(run, n)) for n in range(200))))
+
+        with working(proxied):
+            assert handle.enqueue().result(PATIENCE) == sum(range(200))
+    assert ran == [*range(200)] and len(sizes) < 100
+
+
+def test_step_fails_its_attempt_if_the_broker_is_too_old(app: gq.App, broker: Broker) -> None:
+    with proxy(broker, lambda path, _: "unknown-path" if path.endswith("/steps") else None) as url:
+        proxied = gq.App(app.queue, url=url)
+        proxied.handler("t")(lambda _, job: job.step("a", int))
+        with working(proxied):
+            status = app.enqueue("t", max_attempts=2).wait(PATIENCE)
+    assert status.attempts == 2 and "0.5.0 or newer" in status.history[-1].text
+
+
+def test_timeout_ends_a_step_that_no_broker_stores(app: gq.App, broker: Broker) -> None:
+    stopped = threading.Event()
+    with proxy(broker, lambda path, _: "reject" if path.endswith("/steps") else None) as url:
+        proxied = gq.App(app.queue, url=url)
+
+        @proxied.handler("t", max_attempts=1, timeout=0.3)
+        def handle(_: None, job: gq.Job) -> None:
+            with pytest.raises(asyncio.CancelledError):
+                job.step("a", int)
+            stopped.set()
+
+        with working(proxied):
+            assert handle.enqueue().wait(PATIENCE).history[-1].text.startswith("TimeoutError")
+            assert stopped.wait(PATIENCE)
