@@ -47,7 +47,7 @@ check upgrade 'tests/upgrade/check.sh --kill' ci=short short=--short
 check simulation 'tools/simulate.sh --seeds 3-12' limit=7200
 check simulation-raft 'tools/simulate.sh --raft --seeds 1-300' limit=7200
 check scale tests/scale/check.sh short=--short
-check tutorials tests/manual/check-tutorials.sh limit=900 needs=curl,jq,kcat,openssl
+check tutorials tests/manual/check-tutorials.sh limit=900 needs=micromamba,curl,jq,kcat,openssl
 check runbook tests/manual/check-runbook.sh limit=900
 check spring integrations/spring-boot/check.sh limit=1800
 check security tests/security/check.sh short=--short needs=curl,jq,kcat,openssl

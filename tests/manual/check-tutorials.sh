@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Follows the quickstart and the tutorials for streams and security as they are written.
+# Follows the quickstart and the tutorials for streams, security and workflows as they are written.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../../tools/lib.sh"
 
 usage() {
   cat <<'U'
-usage: tests/manual/check-tutorials.sh [quickstart | streams | secure-local-cluster]...
+usage: tests/manual/check-tutorials.sh [quickstart | streams | secure-local-cluster | workflows]...
 
-Runs these pages of the manual with run-tutorial.sh, by default all three. Needs a JDK, curl, jq, kcat and openssl.
+Runs these pages of the manual with run-tutorial.sh, by default all four. Needs a JDK, curl, jq, kcat and openssl.
+The first run of workflows installs Python with micromamba.
 
 The pages use gq's default ports, so each runs in its own network namespace. If this machine provides none, they run directly, and
 those ports must be free.
@@ -16,12 +17,12 @@ Exit codes: 0 every page works as written; 1 a page failed or could not run; 2 u
 U
 }
 
-[ $# -gt 0 ] || set -- quickstart streams secure-local-cluster
+[ $# -gt 0 ] || set -- quickstart streams secure-local-cluster workflows
 pages=()
 for name; do
   case $name in
     quickstart) pages+=("docs/start/$name.md") ;;
-    streams | secure-local-cluster) pages+=("docs/tutorials/$name.md") ;;
+    streams | secure-local-cluster | workflows) pages+=("docs/tutorials/$name.md") ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$name: unknown page or option" ;;
   esac
@@ -53,11 +54,19 @@ if ! "${isolated[@]}" true 2> /dev/null; then
   done
 fi
 
+if [[ " $* " == *" workflows "* ]]; then
+  environment=$(mktemp -d)
+  trap 'rm -rf "$environment"' EXIT
+  "$(python_environment)/bin/python" -m venv --system-site-packages --without-pip "$environment"
+  # The dependencies come from conda-forge, so pip needs no index. It reads the last variable inverted: 0 turns isolation off.
+  export PATH=$environment/bin:$PATH PIP_NO_INDEX=1 PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_BUILD_ISOLATION=0
+fi
+
 export GQ_JIT=${GQ_JIT:-quick} # these brokers exit before the optimizing compiler could pay off
 for page in "${pages[@]}"; do
   offset=0 begin=$SECONDS
-  # This page starts its own brokers on the default ports, so the one of run-tutorial.sh has to use others.
-  case $page in *secure-local-cluster.md) offset='' ;; esac
+  # These pages start their own brokers on the default ports, so the one of run-tutorial.sh has to use others.
+  case $page in *secure-local-cluster.md | *workflows.md) offset='' ;; esac
   "${isolated[@]}" tests/manual/run-tutorial.sh "$page" "$offset"
   say "  in $((SECONDS - begin)) s"
 done

@@ -73,6 +73,8 @@ broker=$! steps=
 cleanup() {
   local status=$?
   [ -z "$steps" ] || kill -KILL -- "-$steps" 2> /dev/null || true
+  # The brokers of start-cluster.sh are not in that process group.
+  [ ! -d "$work/project/cluster/run" ] || "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$work/project/cluster" --timeout 0 > /dev/null 2>&1 || true
   kill "$broker" 2> /dev/null || true
   wait || true
   remove_unless_failed "$status" "$work"
