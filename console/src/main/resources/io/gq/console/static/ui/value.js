@@ -24,6 +24,14 @@ function setBinaryFormat(format) {
 /** @param {Api['Bytes'] | undefined} value */
 export const isBinary = (value) => value?.encoding === 'base64';
 
+/** A text that the API returns as a string, for the views of stored bytes. @param {string} data @returns {Api['Bytes']} */
+export const textBytes = (data) => ({
+  encoding: 'utf8',
+  data,
+  size: new TextEncoder().encode(data).length,
+  truncated: false,
+});
+
 /** @param {Api['Bytes']} value @param {string} format */
 const encode = (value, format) =>
   format in ENCODERS ? ENCODERS[/** @type {keyof typeof ENCODERS} */ (format)](value) : value.data;

@@ -2,6 +2,7 @@ import { api } from '../../lib/api.js';
 import { cli } from '../../lib/cli.js';
 import { actionButton, openAction } from '../../ui/action.js';
 import { isUnfinished } from './states.js';
+import { waitsForTime } from './waits.js';
 
 const CHANGES = {
   cancel: {
@@ -12,13 +13,18 @@ const CHANGES = {
   retry: {
     verb: 'Retry',
     outcome: 'is back in the queue',
-    about: 'Returns the job to the queue with its attempts reset.',
+    about: 'Returns the job to the queue with its attempts reset. It keeps its stored steps.',
   },
-  'run-now': { verb: 'Run', outcome: 'is pending', about: 'Ends the delay or retry backoff of the job.' },
+  'run-now': {
+    verb: 'Run',
+    outcome: 'is pending',
+    about: 'Ends the delay, retry backoff, sleep or debounce wait of the job.',
+  },
 };
 
 /** The actions that fit the state of a job. @param {string} queue @param {Api['Job']} job */
-export function jobButtons(queue, { id, queue_id: expected_id, key, state, after_batch }) {
+export function jobButtons(queue, job) {
+  const { id, queue_id: expected_id, key, state } = job;
   /** @param {keyof typeof CHANGES} change */
   const open = (change) => () =>
     openAction({
@@ -32,7 +38,7 @@ export function jobButtons(queue, { id, queue_id: expected_id, key, state, after
       },
     });
   return [
-    state === 'scheduled' && !after_batch && actionButton('Run now', open('run-now')),
+    waitsForTime(job) && actionButton('Run now', open('run-now')),
     state === 'dead' && actionButton('Retry', open('retry')),
     isUnfinished(state) && actionButton('Cancel', open('cancel'), { kind: 'danger' }),
   ];

@@ -30,8 +30,13 @@ const sealBatch = (queue, batch) =>
     },
   });
 
+/** The broker names the batch of a job's children, which needs no seal. @param {Api['Batch']} batch */
+const hasParent = ({ name, completion }) => name.startsWith('children-') && !completion;
+
 /** @param {Api['Batch']} batch */
-function batchBadge({ open, completion }) {
+function batchBadge(batch) {
+  const { open, completion } = batch;
+  if (hasParent(batch)) return open ? badge('Open', 'info') : badge('Ended');
   if (!completion) return badge('Not sealed', 'warn');
   return open ? badge('Sealed', 'info') : badge('Ended');
 }
@@ -60,11 +65,17 @@ export function batchScreen(queue, batch) {
     Heading({
       title: `Batch ${batch}`,
       parents: [link('Jobs', ['jobs']), link(queue, ['jobs', queue])],
+      about:
+        data &&
+        hasParent(data) &&
+        'These jobs are the children of another job, which resumes once all of them have ended, in any state.',
       status: data && batchBadge(data),
       actions: data && [
         data.open > 0 &&
           actionButton('Cancel open jobs', () => bulkChange('cancel', queue, { batch }), { kind: 'danger' }),
-        !data.completion && actionButton('Seal', () => sealBatch(queue, batch), { kind: 'primary' }),
+        !data.completion &&
+          !hasParent(data) &&
+          actionButton('Seal', () => sealBatch(queue, batch), { kind: 'primary' }),
       ],
     }),
     loaded(resource, ({ open, completed, dead, cancelled, completion }) => [
@@ -75,7 +86,7 @@ export function batchScreen(queue, batch) {
         ['Dead', highlight(dead, 'bad')],
         ['Cancelled', count(cancelled)],
       ]),
-      completionPanel(queue, completion),
+      data && !hasParent(data) && completionPanel(queue, completion),
       tabs('state', stateTabs(), { q, key, order }),
       JobTable({ queue, batch }),
     ]),

@@ -19,7 +19,7 @@ const FIELDS = {
     label: 'Further options',
     choices: [
       ['', 'Defaults'],
-      ['on', 'Set priority, limits, tags and headers'],
+      ['on', 'Set priority, limits, debouncing, tags and headers'],
     ],
   },
   priority: { label: 'Priority', type: 'number', placeholder: '0 to 9', when: ['more', 'on'], half: true },
@@ -28,6 +28,20 @@ const FIELDS = {
   backoff: { label: 'Backoff in seconds', placeholder: 'Such as 1, 10, 60', when: ['more', 'on'], half: true },
   ttl: { label: 'Expiry in seconds', type: 'number', when: ['more', 'on'], half: true },
   tags: { label: 'Tags', placeholder: 'Such as gpu, eu', when: ['more', 'on'], half: true },
+  debounce: {
+    label: 'Debounce in seconds',
+    type: 'number',
+    help: 'Supersedes the waiting job with the same key and type. Needs a key.',
+    when: ['more', 'on'],
+    half: true,
+  },
+  debounceMax: {
+    label: 'Debounce limit in seconds',
+    type: 'number',
+    help: 'The longest wait, counted from the first job of the series.',
+    when: ['more', 'on'],
+    half: true,
+  },
   encoding: {
     label: 'Encoding of the payload',
     choices: [
@@ -80,6 +94,8 @@ const newJob = (values) => ({
   run_at_ms: optional(values.runAt, Date.parse),
   backoff_ms: optional(values.backoff, (text) => parseList(text).map(milliseconds)),
   ttl_ms: optional(values.ttl, milliseconds),
+  debounce_ms: optional(values.debounce, milliseconds),
+  debounce_max_ms: optional(values.debounceMax, milliseconds),
   tags: optional(values.tags, parseList),
   headers: optional(values.headers, parseHeaders),
   replace: optional(values.replace, Boolean),

@@ -6,35 +6,40 @@ import { causeView } from '../../ui/cause.js';
 import { ago, code, link, muted } from '../../ui/inline.js';
 import { card, columns, facts, Heading, panel } from '../../ui/layout.js';
 import { loaded, notice, paragraph } from '../../ui/states.js';
-import { valuePanel } from '../../ui/value.js';
+import { textBytes, valuePanel } from '../../ui/value.js';
 import { html } from '../../vendor/vendor.js';
 import { jobButtons } from './actions.js';
 import { batchLink } from './links.js';
-import { jobBadge, jobDuration } from './states.js';
+import { signalButton } from './signal.js';
+import { isRetry, jobBadge, jobDuration } from './states.js';
+import { Steps } from './steps.js';
 import { Unmatched } from './unmatched.js';
+import { waitNotice, waitSummary } from './waits.js';
 
 /** @param {Tone} tone @param {string} title @param {View} [detail] @param {View} [content] */
-const step = (tone, title, detail, content) =>
+const entry = (tone, title, detail, content) =>
   html`<li class=${tone}><strong>${title}</strong> ${muted(detail)}${content}</li>`;
 
 /** @param {string} queue @param {Api['Job']} job */
-function currentStep(queue, { state, retry_at_ms, due_ms, after_batch, worker, progress, dead_letter }) {
+function currentEntry(queue, job) {
+  const { state, retry_at_ms, due_ms, after_batch, waiting_for, worker, progress, dead_letter } = job;
   switch (state) {
     case 'scheduled':
-      if (after_batch) return step('warn', 'Waiting for the end of batch', batchLink(queue, after_batch));
-      return step('warn', retry_at_ms ? 'Next retry' : 'Due', ago(retry_at_ms ?? due_ms));
+      if (after_batch) return entry('warn', 'Waiting for the end of batch', batchLink(queue, after_batch));
+      if (waiting_for) return entry('warn', 'Suspended', null, paragraph(waitSummary(queue, waiting_for)));
+      return entry('warn', isRetry(job) ? 'Next retry' : 'Due', ago(retry_at_ms ?? due_ms));
     case 'pending':
-      return step('neutral', 'Waiting for a worker');
+      return entry('neutral', 'Waiting for a worker');
     case 'in_flight':
-      return step('info', 'Running', `on ${worker}`, progress && paragraph(code(progress)));
+      return entry('info', 'Running', `on ${worker}`, progress && paragraph(code(progress)));
     case 'dead':
-      return step(
+      return entry(
         'bad',
         'No further attempts',
         dead_letter && paragraph(link('Show the dead letter', ['queues', queue, 'dead-letters', dead_letter])),
       );
     default:
-      return step(state === 'completed' ? 'good' : 'neutral', words(state));
+      return entry(state === 'completed' ? 'good' : 'neutral', words(state));
   }
 }
 
@@ -45,12 +50,12 @@ function timeline(queue, job) {
   const attempts = job.history.map((attempt) => {
     const detail = [ago(attempt.ended_ms), attempt.worker && ` on ${attempt.worker}`];
     if (attempt !== outcome)
-      return step('bad', 'Failed', detail, attempt.text && causeView(attempt.text, attempt === lastFailure));
+      return entry('bad', 'Failed', detail, attempt.text && causeView(attempt.text, attempt === lastFailure));
     return job.state === 'completed'
-      ? step('good', 'Completed', detail)
-      : step('neutral', 'Cancelled', detail, attempt.text && causeView(attempt.text));
+      ? entry('good', 'Completed', detail)
+      : entry('neutral', 'Cancelled', detail, attempt.text && causeView(attempt.text));
   });
-  return html`<ol class="timeline padded">${attempts}${!outcome && currentStep(queue, job)}</ol>`;
+  return html`<ol class="timeline padded">${attempts}${!outcome && currentEntry(queue, job)}</ol>`;
 }
 
 /** @param {number | undefined} ms */
@@ -62,8 +67,7 @@ function resultView({ result, result_dropped, result_dropped_reason = 'it is lar
     const advice = 'The job has completed and does not run again.';
     return notice('warn', `The result was not stored: ${result_dropped_reason}`, paragraph(advice));
   }
-  const size = new TextEncoder().encode(result).length;
-  return result && valuePanel('Result', { encoding: 'utf8', data: result, size, truncated: false });
+  return result && valuePanel('Result', textBytes(result));
 }
 
 /** The job's own options, which are known as long as its payload is stored. @param {Api['Job']} job */
@@ -79,6 +83,13 @@ const options = ({ payload, payload_format, tags, timeout_ms, max_attempts, back
       }
     : {};
 
+/** @param {Api['Job']} job */
+const debouncing = ({ debounce_ms, debounce_max_ms }) =>
+  debounce_ms != null && {
+    Debounce: exactDuration(debounce_ms),
+    'Debounce limit': debounce_max_ms == null ? NONE : exactDuration(debounce_max_ms),
+  };
+
 /** @param {string} queue @param {string} id */
 export function jobScreen(queue, id) {
   const resource = useApi('/queues/{queue}/jobs/{job}', { queue, job: id, key: route.value.query.key }, 2000);
@@ -88,10 +99,15 @@ export function jobScreen(queue, id) {
       title: id,
       parents: [link('Jobs', ['jobs']), link(queue, ['jobs', queue])],
       status: data && jobBadge(data),
-      actions: data && [Copy({ label: 'Copy link', text: location.href }), jobButtons(queue, data)],
+      actions: data && [
+        Copy({ label: 'Copy link', text: location.href }),
+        signalButton(queue, data, data.waiting_for?.kind === 'signal' ? 'primary' : undefined),
+        jobButtons(queue, data),
+      ],
     }),
     loaded(resource, (job) => [
       job.state === 'pending' && Unmatched({ queue, job }),
+      waitNotice(queue, job),
       card(
         facts({
           Type: job.type || NONE,
@@ -105,8 +121,10 @@ export function jobScreen(queue, id) {
           Ended: time(job.ended_ms),
           Duration: jobDuration(job),
           ...options(job),
+          ...debouncing(job),
         }),
       ),
+      job.steps && Steps({ queue, job }),
       panel('Attempts', timeline(queue, job)),
       columns(valuePanel('Payload', job.payload), resultView(job)),
     ]),

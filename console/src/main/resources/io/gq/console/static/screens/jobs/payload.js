@@ -8,7 +8,7 @@ export const PAYLOAD_FIELD = {
 };
 
 /** @param {string} text */
-function isJson(text) {
+export function isJson(text) {
   try {
     JSON.parse(text);
     return true;

@@ -28,5 +28,8 @@ export function jobDuration({ state, started_ms, ended_ms }) {
 /** @param {Api['Job']} job */
 export const jobBadge = (job) => badge(words(job.state), JOB_STATES.find(({ state }) => state === job.state)?.tone);
 
+/** Whether a scheduled job is in backoff. A debounced job has a `retry_at_ms` too. @param {Api['Job']} job */
+export const isRetry = ({ retry_at_ms, history }) => !!retry_at_ms && history.length > 0;
+
 /** @param {string} state */
 export const isUnfinished = (state) => ['scheduled', 'pending', 'in_flight'].includes(state);

@@ -14,7 +14,9 @@ import { component, html, useEffect } from '../../vendor/vendor.js';
 import { bulkChange } from '../queues/bulk.js';
 import { jobButtons } from './actions.js';
 import { batchLink, jobLink } from './links.js';
-import { isUnfinished, jobBadge, jobDuration } from './states.js';
+import { signalButton } from './signal.js';
+import { isRetry, isUnfinished, jobBadge, jobDuration } from './states.js';
+import { successorLink, waitSummary } from './waits.js';
 
 const DETAIL_CHARS = 300;
 
@@ -23,8 +25,10 @@ export function jobDetails(queue, job) {
   const { state, retry_at_ms, due_ms, after_batch, worker, progress, result, result_dropped, history } = job;
   const cause = errorLine(history.at(-1)?.text ?? '').slice(0, DETAIL_CHARS);
   if (after_batch) return ['Waits for batch ', batchLink(queue, after_batch)];
+  if (job.waiting_for) return waitSummary(queue, job.waiting_for);
+  if (job.superseded_by) return ['Superseded by ', successorLink(queue, job)];
   if (state === 'scheduled')
-    return retry_at_ms ? ['Retry ', ago(retry_at_ms), ' ', code(cause)] : ['Due ', ago(due_ms)];
+    return isRetry(job) ? ['Retry ', ago(retry_at_ms), ' ', code(cause)] : ['Due ', ago(retry_at_ms ?? due_ms)];
   if (state === 'in_flight') return [progress, ' ', muted(worker)];
   if (result_dropped) return muted('The result was too large to store');
   return code(result?.slice(0, DETAIL_CHARS) ?? cause);
@@ -66,7 +70,11 @@ const columns = (queue) => [
   ['Duration', jobDuration, 'number'],
   ['Attempts', (job) => job.attempts, 'number'],
   ['Details', (job) => jobDetails(queue, job), 'fill'],
-  ['Actions', (job) => jobButtons(queue, job), 'actions'],
+  [
+    'Actions',
+    (job) => [job.waiting_for?.kind === 'signal' && signalButton(queue, job), jobButtons(queue, job)],
+    'actions',
+  ],
 ];
 
 export const JobTable = component(

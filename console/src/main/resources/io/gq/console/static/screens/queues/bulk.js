@@ -26,7 +26,13 @@ const CHANGES = {
     destructive: true,
     about: 'Waiting jobs will not start, and running jobs are interrupted.',
   },
-  'run-now': { verb: 'Run', noun: 'scheduled job', destructive: false, about: 'Ends their delay or retry backoff.' },
+  'run-now': {
+    verb: 'Run',
+    noun: 'scheduled job',
+    destructive: false,
+    about:
+      'Ends their delay, retry backoff, sleep or debounce wait. Jobs that wait for a signal, children or a batch keep waiting.',
+  },
   purge: {
     verb: 'Purge',
     noun: 'waiting record',
@@ -36,7 +42,7 @@ const CHANGES = {
   },
 };
 
-const COMPLETION = 'Once a sealed batch has no open job, its completion job runs.';
+const COMPLETION = 'Once the batch has no open job, its completion job runs, or the job that waits for it resumes.';
 
 /** @param {keyof typeof CHANGES} change @param {string} queue @param {Api['Filter']} filter @param {string} [rate] */
 function commandLine(change, queue, { ids = [], cause, key, batch, state, q }, rate) {
