@@ -6,6 +6,7 @@ import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.LeaderCalls;
 import io.gq.client.internal.Pages;
 import io.gq.client.internal.QueueCalls;
+import io.gq.client.internal.StepMessages;
 import io.gq.client.queue.DeadLetter;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.JobFormat;
@@ -237,7 +238,10 @@ final class JobLookup {
                 job.getAfterBatch(),
                 job.getTextResult() ? JobFormat.TEXT : JobFormat.UNMARKED,
                 job.getDroppedReason(),
-                options(job));
+                options(job),
+                StepMessages.steps(job.getStepsList()),
+                Optional.of(job.getAwaited()).filter(StepMessages::isKnown).map(StepMessages::step),
+                job.getSupersededBy());
     }
 
     private static JobOptions options(JobInfo job) {

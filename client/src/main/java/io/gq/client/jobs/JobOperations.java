@@ -1,6 +1,8 @@
 package io.gq.client.jobs;
 
+import io.gq.client.internal.StepValues;
 import io.gq.client.schedule.Schedules;
+import io.gq.core.queue.StepValue;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Collection;
@@ -41,4 +43,19 @@ public interface JobOperations {
     Optional<JobStatus> await(String id, @Nullable String key, Duration limit);
 
     boolean cancel(String id, @Nullable String key);
+
+    /** Sends a signal whose value is {@code true}, selecting the job by its id alone. */
+    default void signal(String id, String name) {
+        signal(id, null, name, StepValue.TRUE);
+    }
+
+    /** Sends a signal whose value is marked like a job's result: it is text, unless it starts like a JSON object or array. */
+    default void signal(String id, @Nullable String key, String name, String value) {
+        signal(id, key, name, StepValues.of(value));
+    }
+
+    /** Works like {@link JobQueue#signal(String, String, String, StepValue)}. */
+    default void signal(String id, @Nullable String key, String name, StepValue value) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support signals.");
+    }
 }

@@ -17,6 +17,7 @@ import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.QueueLimits;
+import io.gq.core.queue.StepValue;
 import io.gq.core.record.BatchHeaders;
 import io.gq.proto.v1.BatchRequest;
 import io.gq.proto.v1.BatchResponse;
@@ -29,8 +30,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -60,6 +63,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
     private @Nullable Producer producer; // guarded by this
     private volatile boolean replaceSupported;
     private volatile boolean batchesSupported;
+    private volatile boolean debounceSupported;
 
     /** For internal use; call {@link io.gq.client.GqClient#jobs} instead. */
     public JobQueue(ClientRuntime runtime, String name) {
@@ -151,10 +155,14 @@ public final class JobQueue implements JobOperations, AutoCloseable {
         }
     }
 
-    /** An earlier broker would store the job and ignore its batch. */
+    /** An earlier broker would store the job and ignore its batch or debouncing. */
     private ProducerRecord record(NewJob job, boolean replace) {
         if (!job.batch().isEmpty()) {
             requireBatches();
+        }
+        if (job.debounce().isPresent() && !debounceSupported) {
+            calls.require(Feature.WORKFLOWS, "A debounced job", timeout);
+            debounceSupported = true;
         }
         return job.record(name, replace);
     }
@@ -264,7 +272,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
     /** Works like {@link #schedule(String, NewJob, Duration)}, and can skip a firing while the last job is open. */
     @Override
     public Schedules.Saved schedule(String schedule, NewJob job, Duration every, Schedules.Overlap overlap) {
-        return schedules().put(schedule, job.record(name, false).every(every), overlap);
+        return schedules().put(schedule, job.recurringRecord(name).every(every), overlap);
     }
 
     /** Works like {@link #schedule(String, NewJob, Duration)}, with a cron expression. */
@@ -275,7 +283,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
     /** Works like {@link #schedule(String, NewJob, Duration, Schedules.Overlap)}, with a cron expression. */
     @Override
     public Schedules.Saved schedule(String schedule, NewJob job, String cron, ZoneId zone, Schedules.Overlap overlap) {
-        return schedules().put(schedule, job.record(name, false).cron(cron, zone), overlap);
+        return schedules().put(schedule, job.recurringRecord(name).cron(cron, zone), overlap);
     }
 
     private synchronized Producer producer() {
@@ -356,14 +364,15 @@ public final class JobQueue implements JobOperations, AutoCloseable {
     /**
      * Waits until a job is completed, dead or cancelled. Once the job has been found, broker outages do not end the wait.
      * If brokers do not respond, it can exceed the limit by the client's request timeout, which is 2 s by default.
+     * If a debounced job is superseded, it waits for the job that runs in its place, and returns the status of that one.
      *
      * @return the final status, or nothing if the queue does not know the job
      * @throws GqException TIMEOUT if the job has not ended within the limit, or the last failure if the brokers are unavailable then
      */
     @Override
     public Optional<JobStatus> await(String id, @Nullable String key, Duration limit) {
-        Predicate<Optional<JobStatus>> ended =
-                job -> job.isEmpty() || job.get().state().terminal();
+        Predicate<Optional<JobStatus>> ended = job -> job.isEmpty()
+                || (job.get().state().terminal() && job.get().supersededBy().isEmpty());
         LongSupplier clock = runtime.outside().nanoTime();
         long deadline = clock.getAsLong() + TimeLimits.bounded(limit).toNanos();
         Supplier<Duration> remaining = () -> Duration.ofNanos(deadline - clock.getAsLong());
@@ -371,17 +380,12 @@ public final class JobQueue implements JobOperations, AutoCloseable {
         if (ended.test(first)) {
             return first;
         }
-        String foundKey = first.orElseThrow().key();
-        Optional<JobStatus> last = calls.pollUntil(
-                remaining.get(),
-                () -> lookupWithin(remaining.get()).one(id, foundKey.equals(id) || foundKey.isEmpty() ? key : foundKey),
-                ended);
+        AtomicReference<JobStatus> latest = new AtomicReference<>(first.orElseThrow());
+        Optional<JobStatus> last = calls.pollUntil(remaining.get(), () -> lookUpAgain(latest, key, remaining), ended);
         if (!ended.test(last)) {
             throw new GqException(
                     ErrorCode.TIMEOUT,
-                    "Job '" + id + "' is still "
-                            + last.orElseThrow().state().name().toLowerCase(Locale.ROOT) + " after " + limit.toMillis()
-                            + " ms.",
+                    describeOpen(id, last.orElseThrow()) + " after " + limit.toMillis() + " ms.",
                     true,
                     false,
                     "wait longer, or check that the queue has workers",
@@ -389,6 +393,31 @@ public final class JobQueue implements JobOperations, AutoCloseable {
                     null);
         }
         return last;
+    }
+
+    /** Follows a series of superseded jobs without a pause, but not for longer than one request beyond the deadline. */
+    private Optional<JobStatus> lookUpAgain(
+            AtomicReference<JobStatus> latest, @Nullable String key, Supplier<Duration> remaining) {
+        while (true) {
+            JobStatus job = Objects.requireNonNull(latest.get());
+            JobLookup within = lookupWithin(remaining.get());
+            Optional<JobStatus> found = job.supersededBy().isEmpty()
+                    ? within.one(
+                            job.id(), job.key().equals(job.id()) || job.key().isEmpty() ? key : job.key())
+                    : within.one(job.supersededBy(), job.key());
+            found.ifPresent(latest::set);
+            if (found.isEmpty()
+                    || found.get().supersededBy().isEmpty()
+                    || remaining.get().plus(runtime.config().requestTimeout()).isNegative()) {
+                return found;
+            }
+        }
+    }
+
+    private static String describeOpen(String id, JobStatus last) {
+        return last.id().equals(id)
+                ? "Job '" + id + "' is still " + last.state().name().toLowerCase(Locale.ROOT)
+                : "Job '" + id + "' was superseded, and its series has not ended";
     }
 
     /** Always leaves the time for one request, so that a short limit still finds a job that has ended. */
@@ -418,9 +447,22 @@ public final class JobQueue implements JobOperations, AutoCloseable {
     }
 
     /**
-     * Ends a job's delay or retry backoff. Requires feature level 3.
+     * Sends a signal to a job, which keeps it until its handler waits for it. Safe to retry. Requires feature level 5.
      *
-     * @return false if the job is not {@link JobState#SCHEDULED}
+     * @param name 1 to 255 printable characters
+     * @param value at most 64 KB; {@link StepValue#TRUE} for a signal without a value
+     * @throws GqException UNKNOWN_RESOURCE if the queue does not know the job. CONFLICT if the job is delayed or has ended, has the signal
+     *     with another value, or its wait has timed out
+     */
+    @Override
+    public void signal(String id, @Nullable String key, String name, StepValue value) {
+        new JobSignals(runtime, this.name, timeout).send(id, key, name, value);
+    }
+
+    /**
+     * Ends a job's delay, retry backoff, debouncing or sleep. Requires feature level 3.
+     *
+     * @return false if the job is not {@link JobState#SCHEDULED}, or waits for a signal or its children
      */
     public boolean runNow(String id, @Nullable String key) {
         calls.requireLevel3("Running a scheduled job early", timeout);

@@ -2,7 +2,7 @@ package io.gq.client.jobs;
 
 /** The state of a job. */
 public enum JobState {
-    /** Delayed, or in retry backoff. */
+    /** Delayed, debounced, in retry backoff, or waiting for one of its steps. */
     SCHEDULED,
     /** Waiting for a worker. */
     PENDING,
@@ -11,7 +11,7 @@ public enum JobState {
     COMPLETED,
     /** Failed permanently; it is now a dead letter. */
     DEAD,
-    /** Cancelled, purged, or discarded from the dead letters. */
+    /** Cancelled, superseded, purged, or discarded from the dead letters. */
     CANCELLED,
     /** Ended at feature level 2, which did not keep the outcome. */
     ENDED;

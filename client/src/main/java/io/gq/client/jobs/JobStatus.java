@@ -4,6 +4,7 @@ import io.gq.client.queue.DeadLetter;
 import io.gq.core.queue.JobFormat;
 import io.gq.core.queue.JobOptions;
 import io.gq.core.queue.JobResult;
+import io.gq.core.queue.JobStep;
 import io.gq.core.queue.Settlement;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -20,7 +21,7 @@ import java.util.Optional;
  * @param result what the handler returned; empty unless the job is completed
  * @param progress the progress that the handler last reported, or empty
  * @param key equal to the id for a job that was enqueued without a key
- * @param retryAt approximately when the retry backoff ends
+ * @param retryAt approximately when the retry backoff, debouncing or wait ends
  * @param payload present only from {@link JobQueue#inspect}, and only until retention deletes the record
  * @param letter the dead letter of a dead job, once it has been written
  * @param enqueued when the job entered the queue; it does so again when its delay ends or it is retried after its death. The components
@@ -32,6 +33,10 @@ import java.util.Optional;
  * @param droppedReason why the result of a completed job is not stored, or empty. Below feature level 5, it is always the size
  * @param options the payload's format, tags, headers, timeout, attempt limit, backoff and expiry. They come with the payload from brokers
  *     of 0.5.0 or later, and are otherwise {@link JobOptions#NONE}
+ * @param steps what the handler has stored, and the signals that the job has received, oldest first. They come with the payload
+ * @param waitingFor the step that a scheduled job waits for
+ * @param supersededBy for a debounced job that was cancelled, the id of the later job with the same key that runs in its place, or empty.
+ *     That job may have been superseded too
  */
 public record JobStatus(
         String id,
@@ -57,7 +62,10 @@ public record JobStatus(
         String afterBatch,
         JobFormat resultFormat,
         String droppedReason,
-        JobOptions options) {
+        JobOptions options,
+        List<JobStep> steps,
+        Optional<JobStep> waitingFor,
+        String supersededBy) {
 
     /**
      * A finished attempt.
@@ -68,6 +76,7 @@ public record JobStatus(
 
     public JobStatus {
         history = List.copyOf(history);
+        steps = List.copyOf(steps);
         if (droppedReason.isEmpty() && resultFormat == JobFormat.UNMARKED && result.equals(Settlement.RESULT_DROPPED)) {
             droppedReason = JobResult.TOO_LARGE; // a broker before 0.5.0 reports only the notice
         }
@@ -81,6 +90,62 @@ public record JobStatus(
     /** Returns the format of the payload, or UNMARKED if the status has no {@link #options}. */
     public JobFormat format() {
         return options.format();
+    }
+
+    /** Creates the status of a job without steps, which was not superseded. */
+    public JobStatus(
+            String id,
+            JobState state,
+            int partition,
+            long offset,
+            int attempts,
+            String worker,
+            Optional<Instant> due,
+            List<Attempt> history,
+            String result,
+            String progress,
+            String key,
+            String type,
+            int priority,
+            Optional<Instant> retryAt,
+            Optional<ByteBuffer> payload,
+            Optional<DeadLetter.Id> letter,
+            Optional<Instant> enqueued,
+            Optional<Instant> started,
+            Optional<Instant> ended,
+            String batch,
+            String afterBatch,
+            JobFormat resultFormat,
+            String droppedReason,
+            JobOptions options) {
+        this(
+                id,
+                state,
+                partition,
+                offset,
+                attempts,
+                worker,
+                due,
+                history,
+                result,
+                progress,
+                key,
+                type,
+                priority,
+                retryAt,
+                payload,
+                letter,
+                enqueued,
+                started,
+                ended,
+                batch,
+                afterBatch,
+                resultFormat,
+                droppedReason,
+                options,
+                List.of(),
+                Optional.empty(),
+                "");
     }
 
     /** Creates the status of a job without options, whose result is unmarked. */

@@ -7,6 +7,7 @@ import io.gq.core.queue.JobEncoding;
 import io.gq.core.queue.JobExtras;
 import io.gq.core.queue.JobFormat;
 import io.gq.core.record.BatchHeaders;
+import io.gq.core.record.Debounce;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param format what the payload is, so that libraries in other languages decode it as it was sent
  * @param backoff the delay after each failure, of which the last one repeats; empty for the queue's
  * @param timeToLive how long after its due time an attempt may still start; zero for no limit
+ * @param debounce present if the job {@linkplain #debounce(Duration) supersedes} an earlier one
  */
 public record NewJob(
         String id,
@@ -53,15 +56,53 @@ public record NewJob(
         String batch,
         JobFormat format,
         List<Duration> backoff,
-        Duration timeToLive) {
+        Duration timeToLive,
+        Optional<Debounce> debounce) {
 
     public NewJob {
         tags = Tags.in(Tags.text(tags));
-        JobExtras extras = new JobExtras(epochMs(runAt), headers, batch, "", format, backoff, timeToLive);
+        JobExtras extras =
+                new JobExtras(epochMs(runAt), headers, batch, "", format, backoff, timeToLive, debounce.orElse(null));
         headers = extras.headers();
         backoff = extras.backoff();
         var unused = new JobEncoding(id, key, type, timeout, delay, priority, attemptsMax, tags, false, extras)
                 .validated("attempts");
+    }
+
+    /** Creates a job that is not debounced. */
+    public NewJob(
+            String id,
+            ByteBuffer payload,
+            String type,
+            @Nullable String key,
+            Duration timeout,
+            Duration delay,
+            int priority,
+            OptionalInt attemptsMax,
+            List<String> tags,
+            Optional<Instant> runAt,
+            Map<String, String> headers,
+            String batch,
+            JobFormat format,
+            List<Duration> backoff,
+            Duration timeToLive) {
+        this(
+                id,
+                payload,
+                type,
+                key,
+                timeout,
+                delay,
+                priority,
+                attemptsMax,
+                tags,
+                runAt,
+                headers,
+                batch,
+                format,
+                backoff,
+                timeToLive,
+                Optional.empty());
     }
 
     /** Creates an unmarked job with the queue's backoff and no expiry. */
@@ -225,6 +266,25 @@ public record NewJob(
         return copy(draft -> draft.timeToLive = time);
     }
 
+    /**
+     * Returns a copy that waits this long before it starts, and supersedes the job with the same key and type that has not started. Of a
+     * burst, only the last job therefore runs. Zero means "unique while waiting". Needs feature level 5.
+     *
+     * @throws IllegalArgumentException if the job has no {@linkplain #key(String) key} yet, or has a delay or run time
+     */
+    public NewJob debounce(Duration wait) {
+        return debounce(wait, OptionalLong.empty());
+    }
+
+    /** Works like {@link #debounce(Duration)}, but the wait ends at the latest {@code max} after the first job of the series. */
+    public NewJob debounce(Duration wait, Duration max) {
+        return debounce(wait, OptionalLong.of(TimeUnit.MILLISECONDS.convert(max)));
+    }
+
+    private NewJob debounce(Duration wait, OptionalLong maxMs) {
+        return copy(draft -> draft.debounce = Optional.of(new Debounce(TimeUnit.MILLISECONDS.convert(wait), maxMs)));
+    }
+
     private NewJob copy(Consumer<Draft> change) {
         Draft draft = new Draft();
         change.accept(draft);
@@ -243,7 +303,8 @@ public record NewJob(
                 draft.batch,
                 draft.format,
                 draft.backoff,
-                draft.timeToLive);
+                draft.timeToLive,
+                draft.debounce);
     }
 
     /** The components of a copy, which start with the values of the original. */
@@ -265,10 +326,18 @@ public record NewJob(
         JobFormat format = format();
         List<Duration> backoff = backoff();
         Duration timeToLive = timeToLive();
+        Optional<Debounce> debounce = debounce();
     }
 
     ProducerRecord record(String queue, boolean replace) {
         return record(queue, id, replace, "");
+    }
+
+    ProducerRecord recurringRecord(String queue) {
+        if (debounce.isPresent()) {
+            throw new IllegalArgumentException("A recurring job cannot be debounced.");
+        }
+        return record(queue, false);
     }
 
     ProducerRecord completionRecord(String queue, String awaited) {
@@ -286,7 +355,15 @@ public record NewJob(
                         attemptsMax,
                         tags,
                         replace,
-                        new JobExtras(epochMs(runAt), headers, batch, awaited, format, backoff, timeToLive))
+                        new JobExtras(
+                                epochMs(runAt),
+                                headers,
+                                batch,
+                                awaited,
+                                format,
+                                backoff,
+                                timeToLive,
+                                debounce.orElse(null)))
                 .validated("attempts");
         return new ProducerRecord(
                 queue,
