@@ -108,6 +108,15 @@ abstract class ChangeJobsCommand extends ClientCommand {
                         : action.apply(jobs, id, selection.key));
         List<String> changed = outcome.get(true);
         List<String> skipped = outcome.get(false);
+        List<String> unexplained = new ArrayList<>(skipped);
+        if (action == JobAction.RUN_NOW && !skipped.isEmpty()) {
+            jobs.status(skipped).stream()
+                    .filter(this::matches)
+                    .forEach(job -> action.obstacle(job).ifPresent(reason -> {
+                        common.remark(terminal, reason);
+                        unexplained.remove(job.id());
+                    }));
+        }
         JsonObject json = JsonObject.of("queue", selection.queue)
                 .with(words.done(), changed)
                 .with(words.skippedField(), skipped)
@@ -115,7 +124,7 @@ abstract class ChangeJobsCommand extends ClientCommand {
         done(
                 json,
                 (dryRun ? "would " + words.verb() : words.done()) + ": " + changed.size()
-                        + JobSelection.skipped(words.skippedReason(), skipped));
+                        + JobSelection.skipped(words.skippedReason(), unexplained));
         return skipped.isEmpty() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
     }
 

@@ -52,7 +52,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Enqueue jobs from a file or standard input.",
-            "The input is a JSON array of jobs, or one job per line, such as {\"id\": \"1\", \"payload\": {\"to\": \"ada\"}}. The fields are those of the REST API, and all are optional: id, type, key, payload or payload_base64, priority (0 to 9), delay_ms or run_at_ms, timeout_ms, max_attempts or max_retry (one less), backoff_ms, ttl_ms, tags, headers, batch and replace.",
+            "The input is a JSON array of jobs, or one job per line, such as {\"id\": \"1\", \"payload\": {\"to\": \"ada\"}}. The fields are those of the REST API, and all are optional: id, type, key, payload or payload_base64, priority (0 to 9), delay_ms or run_at_ms, timeout_ms, max_attempts or max_retry (one less), backoff_ms, ttl_ms, debounce_ms, debounce_max_ms, tags, headers, batch and replace.",
             "Nothing is sent unless the whole input is valid. Jobs whose key and id the queue already knows are skipped, so it is safe to send a file again if every job has an id. A job without one gets a random id; -o json prints the first 1,000 of them.",
             "The queue is created if necessary. For an existing queue, --partitions and the limits must match its settings; change limits with gq-admin alter-queue."
         })
@@ -114,11 +114,17 @@ final class EnqueueJobsCommand extends ClientCommand {
             jobs.load(terminal, remark -> common.remark(terminal, remark));
             Consumer<NewJob> validator = target.validator(replace || jobs.replaces());
             jobs.check(input -> validator.accept(inBatch(input.job())));
-            // The SDK would reject the first job of a batch only after sending the jobs before it.
+            // The SDK would reject the first job of a batch, or the first debounced one, only after sending the jobs
+            // before it.
             if (batch == null && jobs.namesBatch() && !ClusterFeatures.has(client, limit, Feature.JOB_BATCHES)) {
                 throw new GqException(
                         ErrorCode.UNSUPPORTED_VERSION,
                         "A batch of jobs requires feature level 4, so nothing was enqueued.");
+            }
+            if (jobs.debounces() && !ClusterFeatures.has(client, limit, Feature.WORKFLOWS)) {
+                throw new GqException(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "A debounced job requires feature level 5, so nothing was enqueued.");
             }
             if (partitions != null) {
                 PartitionCount.check(client, limit, queue, partitions);

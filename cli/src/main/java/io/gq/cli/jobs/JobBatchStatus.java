@@ -46,10 +46,18 @@ record JobBatchStatus(BatchCounts counts, Optional<JobStatus> completion) {
                 .with("completion", completion.map(JobText::json).orElse(null));
     }
 
+    /** The broker names the batch of a job's children, which needs no seal. */
+    private String kind() {
+        if (completion.isPresent()) {
+            return "sealed";
+        }
+        return counts.batch().startsWith("children-") ? "the children of a job" : "not sealed";
+    }
+
     String text() {
         Table table = new Table("OPEN", "COMPLETED", "DEAD", "CANCELLED")
                 .row(counts.open(), counts.completed(), counts.dead(), counts.cancelled());
-        return "batch " + counts.batch() + (completion.isPresent() ? ": sealed\n" : ": not sealed\n") + table.text()
+        return "batch " + counts.batch() + ": " + kind() + "\n" + table.text()
                 + completion.map(job -> "\n" + JobText.text(job)).orElse("");
     }
 }

@@ -36,6 +36,7 @@ final class JobFile implements Closeable {
     private long bytes;
     private boolean replaces;
     private boolean namesBatch;
+    private boolean debounces;
 
     private interface Visitor {
         /** Returns false to stop. */
@@ -100,6 +101,7 @@ final class JobFile implements Closeable {
         bytes += size(input.job());
         replaces |= input.replace();
         namesBatch |= !input.job().batch().isEmpty();
+        debounces |= input.job().debounce().isPresent();
         if (input.idGenerated() && ++withoutId <= GENERATED_IDS_MAX) {
             generatedIds.add(input.job().id());
         }
@@ -126,6 +128,10 @@ final class JobFile implements Closeable {
 
     boolean namesBatch() {
         return namesBatch;
+    }
+
+    boolean debounces() {
+        return debounces;
     }
 
     /** Returns the sum of {@link #size} over all jobs. */

@@ -3,6 +3,7 @@ package io.gq.cli.jobs;
 import io.gq.client.jobs.NewJob;
 import io.gq.core.Tags;
 import io.gq.core.queue.JobFormat;
+import io.gq.core.record.Debounce;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** The binary form in which jobs are spooled. */
 final class JobFrames {
@@ -51,6 +53,7 @@ final class JobFrames {
         write(job.batch(), out);
         write(job.format().name(), out);
         out.writeLong(job.timeToLive().toMillis());
+        write(job.debounce(), out);
         out.writeBoolean(input.replace());
         out.writeBoolean(input.idGenerated());
     }
@@ -89,8 +92,26 @@ final class JobFrames {
                 text(in),
                 JobFormat.valueOf(text(in)),
                 backoff,
-                Duration.ofMillis(in.readLong()));
+                Duration.ofMillis(in.readLong()),
+                debounce(in));
         return new InputJob(job, in.readBoolean(), in.readBoolean());
+    }
+
+    private static void write(Optional<Debounce> debounce, DataOutput out) throws IOException {
+        out.writeBoolean(debounce.isPresent());
+        if (debounce.isPresent()) {
+            out.writeLong(debounce.get().waitMs());
+            out.writeLong(debounce.get().maxMs().orElse(-1));
+        }
+    }
+
+    private static Optional<Debounce> debounce(DataInput in) throws IOException {
+        if (!in.readBoolean()) {
+            return Optional.empty();
+        }
+        long waitMs = in.readLong();
+        long maxMs = in.readLong();
+        return Optional.of(new Debounce(waitMs, maxMs < 0 ? OptionalLong.empty() : OptionalLong.of(maxMs)));
     }
 
     private static void write(String text, DataOutput out) throws IOException {

@@ -15,6 +15,7 @@ import io.gq.core.queue.JobExtras;
 import io.gq.core.queue.JobFormat;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Debounce;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,8 @@ final class JobParser {
             "batch",
             "backoff_ms",
             "ttl_ms",
+            "debounce_ms",
+            "debounce_max_ms",
             "replace");
 
     private static final int SHOWN_MAX = 60;
@@ -158,6 +162,8 @@ final class JobParser {
         JobFormat format = JobFormat.UNMARKED;
         List<Duration> backoff = List.of();
         long ttlMs = 0;
+        long debounceMs = 0;
+        OptionalLong debounceMaxMs = OptionalLong.empty();
         boolean replace = false;
         Set<String> seen = new HashSet<>();
         Set<String> given = new HashSet<>();
@@ -185,6 +191,8 @@ final class JobParser {
                 }
                 case "backoff_ms" -> backoff = backoff();
                 case "ttl_ms" -> ttlMs = number(field, 0, BrokerHeaders.TIME_MS_MAX);
+                case "debounce_ms" -> debounceMs = number(field, 0, BrokerHeaders.TIME_MS_MAX);
+                case "debounce_max_ms" -> debounceMaxMs = OptionalLong.of(number(field, 0, BrokerHeaders.TIME_MS_MAX));
                 case "type" -> type = text(field);
                 case "key" -> key = text(field);
                 case "timeout_ms" -> timeoutMs = number(field, 0, BrokerHeaders.TIME_MS_MAX);
@@ -204,6 +212,10 @@ final class JobParser {
         }
         rejectBoth(given, "payload", "payload_base64");
         rejectBoth(given, "max_attempts", "max_retry");
+        boolean debounced = given.contains("debounce_ms");
+        if (debounceMaxMs.isPresent() && !debounced) {
+            throw new IllegalArgumentException("The field debounce_max_ms needs debounce_ms.");
+        }
         NewJob job = new NewJob(
                 id == null ? UUID.randomUUID().toString().replace("-", "") : id,
                 ByteBuffer.wrap(payload),
@@ -219,7 +231,8 @@ final class JobParser {
                 batch,
                 format,
                 backoff,
-                Duration.ofMillis(ttlMs));
+                Duration.ofMillis(ttlMs),
+                debounced ? Optional.of(new Debounce(debounceMs, debounceMaxMs)) : Optional.empty());
         return new InputJob(job, replace, id == null);
     }
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show job counts by state, or the details of jobs.",
             "Without ids, it also names pending jobs that match no worker.",
-            "With ids, shows the state, type, times, payload, attempts and result of every job that has one of them."
+            "With ids, shows the state, type, times, payload, steps, attempts and result of every job that has one of them, and what it waits for. The values of steps are shortened, except with -o json."
         })
 @CommandHelp(examples = {"gq jobs status", "gq jobs status invoice-7 --key customer-42"})
 final class JobStatusCommand extends ClientCommand {

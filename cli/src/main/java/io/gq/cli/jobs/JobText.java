@@ -9,11 +9,13 @@ import io.gq.client.jobs.JobStatus;
 import io.gq.core.queue.JobFormat;
 import io.gq.core.queue.JobOptions;
 import io.gq.core.queue.JobResult;
+import io.gq.core.record.Debounce;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +29,7 @@ final class JobText {
     private static final int PAYLOAD_SHOWN_MAX = 1_000;
     private static final int RESULT_SHOWN_MAX = 4_000;
     private static final int RESULT_IN_TABLE_MAX = 120;
+    private static final long HOUR_MS = 3_600_000;
 
     private JobText() {}
 
@@ -88,7 +91,12 @@ final class JobText {
                 .with("after_batch", job.afterBatch().isEmpty() ? null : job.afterBatch())
                 .with("result_dropped", job.resultDropped())
                 .with("result_dropped_reason", job.resultDropped() ? job.droppedReason() : null)
-                .with("result_format", job.resultFormat() == JobFormat.TEXT ? JobFormat.TEXT.label() : null);
+                .with("result_format", job.resultFormat() == JobFormat.TEXT ? JobFormat.TEXT.label() : null)
+                .with("waiting_for", job.waitingFor().map(StepText::json).orElse(null))
+                .with("superseded_by", job.supersededBy().isEmpty() ? null : job.supersededBy());
+        if (!job.steps().isEmpty()) {
+            json.put("steps", job.steps().stream().map(StepText::json).toList());
+        }
         options(job.options()).forEach(json::put);
         job.payload()
                 .ifPresent(payload -> decode(payload)
@@ -113,6 +121,11 @@ final class JobText {
         set.put("backoff_ms", options.backoff().stream().map(Duration::toMillis).toList());
         set.put("ttl_ms", options.timeToLive().toMillis());
         set.values().removeIf(List.of("", 0L, List.of(), Map.of())::contains);
+        Debounce debounce = options.debounce();
+        if (debounce != null) {
+            set.put("debounce_ms", debounce.waitMs());
+            debounce.maxMs().ifPresent(maxMs -> set.put("debounce_max_ms", maxMs));
+        }
         return set;
     }
 
@@ -129,7 +142,10 @@ final class JobText {
         text.append(job.progress().isEmpty() ? "" : ": " + oneLine(job.progress()));
         waitsFor(job).ifPresent(condition -> text.append(", ").append(condition));
         job.letter().ifPresent(letter -> text.append(", dead letter ").append(letter));
-        job.retryAt().ifPresent(time -> text.append(", next attempt at ").append(time));
+        job.retryAt()
+                .filter(time -> job.waitingFor().isEmpty())
+                .ifPresent(time -> text.append(", next attempt at ").append(time));
+        text.append(job.supersededBy().isEmpty() ? "" : ", superseded by " + oneLine(job.supersededBy()));
         text.append('\n');
         text.append(job.key().equals(job.id()) ? "" : "key: " + oneLine(job.key()) + "\n");
         text.append(job.type().isEmpty() ? "" : "type: " + oneLine(job.type()) + "\n");
@@ -150,6 +166,9 @@ final class JobText {
                 .ifPresent(payload -> text.append("payload: ")
                         .append(oneLine(shortened(payload, PAYLOAD_SHOWN_MAX)))
                         .append('\n'));
+        if (!job.steps().isEmpty()) {
+            text.append("steps:\n").append(StepText.table(job.steps()).indent(2));
+        }
         if (!job.history().isEmpty()) {
             Table table = new Table("ENDED", "WORKER", "RESULT OR CAUSE");
             for (JobStatus.Attempt attempt : job.history()) {
@@ -163,7 +182,7 @@ final class JobText {
     /** The due time of a completion job is only a placeholder. */
     private static Optional<String> waitsFor(JobStatus job) {
         return job.afterBatch().isEmpty()
-                ? job.due().map(due -> "due " + due)
+                ? job.waitingFor().map(StepText::waitsFor).or(() -> job.due().map(due -> "due " + due))
                 : Optional.of("waits for batch " + job.afterBatch());
     }
 
@@ -174,15 +193,27 @@ final class JobText {
                 || job.ended().isEmpty()) {
             return Optional.empty();
         }
-        long ms = Math.max(
-                0, Duration.between(job.started().get(), job.ended().get()).toMillis());
-        return Optional.of(ms < 1_000 ? ms + "ms" : String.format(Locale.ROOT, "%.1fs", ms / 1_000.0));
+        return Optional.of(duration(
+                Duration.between(job.started().get(), job.ended().get()).toMillis()));
     }
 
-    /** Returns one short line: the outcome of the last attempt, or else what the job waits for. */
+    static String duration(long ms) {
+        if (ms >= HOUR_MS) {
+            return ms / HOUR_MS + "h" + ms % HOUR_MS / 60_000 + "m";
+        }
+        return ms < 1_000 ? Math.max(0, ms) + "ms" : String.format(Locale.ROOT, "%.1fs", ms / 1_000.0);
+    }
+
+    static String seconds(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    /** Returns one short line: the step that the job waits for, the outcome of its last attempt, or when it is due. */
     static String summary(JobStatus job) {
-        return job.history().isEmpty()
-                ? waitsFor(job).orElse("")
+        return job.history().isEmpty() || job.waitingFor().isPresent()
+                ? waitsFor(job)
+                        .or(() -> job.retryAt().map(time -> "due " + time))
+                        .orElse("")
                 : summary(job, job.history().get(job.history().size() - 1));
     }
 

@@ -41,6 +41,7 @@ public final class JobsCommand implements Runnable {
                 .addSubcommand(new CancelJobCommand(terminal))
                 .addSubcommand(new RetryJobCommand(terminal))
                 .addSubcommand(new RunNowCommand(terminal))
+                .addSubcommand(new SignalJobCommand(terminal))
                 .addSubcommand(new WaitJobCommand(terminal))
                 .addSubcommand(JobBatchCommand.with(terminal))
                 .addSubcommand(new ListWorkersCommand(terminal))

@@ -9,7 +9,6 @@ import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.JobStatus;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "List jobs.",
-            "Jobs are ordered by partition, oldest first, unless --newest is given. DURATION is that of the last attempt. A job that has ended is listed until its deduplication window expires."
+            "Jobs are ordered by partition, oldest first, unless --newest is given. DURATION is that of the last attempt, and the last column also shows what a scheduled job waits for. A job that has ended is listed until its deduplication window expires."
         })
 @CommandHelp(
         examples = {
@@ -123,9 +122,7 @@ final class ListJobsCommand extends ClientCommand {
                 job.type(),
                 job.worker(),
                 job.batch(),
-                job.enqueued()
-                        .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
-                        .orElse(""),
+                job.enqueued().map(JobText::seconds).orElse(""),
                 JobText.duration(job).orElse(""),
                 JobText.summary(job));
     }

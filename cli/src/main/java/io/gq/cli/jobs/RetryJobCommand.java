@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Return dead jobs to their queue.",
-            "Their attempts are reset. To retry all dead jobs, or to select them by cause, use gq jobs dead redrive."
+            "Their attempts are reset. Their stored steps are kept, so a handler resumes at the step that failed. To retry all dead jobs, or to select them by cause, use gq jobs dead redrive."
         })
 @CommandHelp(examples = {"gq jobs retry mail-1", "gq jobs retry invoice-7 --key customer-42"})
 final class RetryJobCommand extends ClientCommand {

@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "End the delay or retry backoff of jobs.",
+            "End the delay, retry backoff or sleep of jobs.",
+            "It also ends the wait of a debounced job. A job that waits for a signal, its children or a batch is skipped.",
             "With a filter or --all, it counts the matching jobs first, and asks for confirmation on a terminal."
         })
 @CommandHelp(

@@ -58,7 +58,7 @@ final class SealJobBatchCommand extends ClientCommand {
             names = "--file",
             paramLabel = "FILE",
             description =
-                    "Read the completion job from a file, or - for standard input. It has the format of gq jobs enqueue, without id, key, delay_ms, run_at_ms and replace.")
+                    "Read the completion job from a file, or - for standard input. It has the format of gq jobs enqueue, without id, key, delay_ms, run_at_ms, debounce_ms and replace.")
     @Nullable
     String file;
 

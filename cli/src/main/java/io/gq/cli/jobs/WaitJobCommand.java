@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Wait for jobs to end and print their results.",
             "Waits indefinitely unless --timeout is given. Exits with 0 if all jobs completed, 1 if one is dead or cancelled, 3 if one is unknown, and 5 on timeout.",
+            "If a debounced job is superseded, it waits for the job that runs in its place.",
             "A job whose result was dropped, such as one of more than 64 KB, has completed, but has no result to print."
         })
 @CommandHelp(examples = {"gq jobs wait report-7", "gq jobs wait report-7 --timeout 5m -o json"})
@@ -56,12 +57,17 @@ final class WaitJobCommand extends ClientCommand {
                 code = ExitCodes.NOT_FOUND;
                 continue;
             }
+            if (!job.id().equals(id)) {
+                common.remark(
+                        terminal,
+                        JobText.oneLine("Job '" + id + "' was superseded; job '" + job.id() + "' took its place."));
+            }
             reply(JobText.json(job), job.result().isEmpty() || job.resultDropped() ? "" : job.result() + "\n");
             if (job.resultDropped()) {
                 common.remark(
                         terminal,
-                        JobText.oneLine(
-                                "Job '" + id + "' completed, but its result was not stored: " + job.droppedReason()));
+                        JobText.oneLine("Job '" + job.id() + "' completed, but its result was not stored: "
+                                + job.droppedReason()));
             }
             if (job.state() != JobState.COMPLETED) {
                 common.remark(terminal, JobText.text(job).stripTrailing());

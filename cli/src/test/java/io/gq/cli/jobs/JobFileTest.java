@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.cli.support.UsageException;
 import io.gq.client.jobs.NewJob;
+import io.gq.core.record.Debounce;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,32 @@ class JobFileTest {
         assertThat(job.delay()).isEqualTo(Duration.ofMinutes(1));
         assertThat(job.priority()).isEqualTo(9);
         assertThat(job.attemptsMax()).hasValue(3);
+    }
+
+    @Test
+    void shouldReadDebouncing() throws IOException {
+        assertThat(jobs("""
+                        {"key": "k", "debounce_ms": 0}
+                        {"key": "k", "debounce_ms": 500, "debounce_max_ms": 9000}
+                        {"key": "k", "debounce_ms": null}"""))
+                .extracting(job -> job.debounce().orElse(null))
+                .containsExactly(
+                        new Debounce(0, OptionalLong.empty()), new Debounce(500, OptionalLong.of(9_000)), null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'debounce_ms': 5}",
+                "{'key': 'k', 'debounce_max_ms': 5}",
+                "{'key': 'k', 'debounce_ms': 5, 'debounce_max_ms': 4}",
+                "{'key': 'k', 'debounce_ms': 5, 'delay_ms': 1}",
+                "{'key': 'k', 'debounce_ms': -1}"
+            })
+    void shouldRejectInvalidDebouncing(String job) {
+        assertThatThrownBy(() -> jobs(job.replace('\'', '"')))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContainingAll("line 1", "debounce");
     }
 
     @ParameterizedTest

@@ -87,6 +87,8 @@ class DryRunTest {
             0 gq jobs enqueue --queue mail --batch open <<< {"id": "4"}
             0 gq jobs batch seal open --queue mail
             0 gq jobs enqueue --queue mail <<< [{"id": "5"}, {"id": "6", "delay_ms": 86400000}, {"id": "7", "delay_ms": 86400000}]
+            0 gq jobs signal 5 approval --queue mail
+            3 gq jobs signal none approval --queue mail
             0 gq jobs cancel 5 --queue mail
             0 gq jobs run-now 6 --queue mail
             0 gq jobs cancel --state scheduled --queue mail
@@ -192,6 +194,7 @@ class DryRunTest {
             gq jobs cancel 1 --queue mail
             gq jobs cancel --all --queue mail
             gq jobs run-now 1 --queue mail
+            gq jobs signal 1 approval --queue mail
             gq jobs batch seal b --queue mail
             gq jobs batch cancel b --queue mail
             gq schedule create logs v --every 30d
