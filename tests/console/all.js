@@ -21,6 +21,7 @@ describe('console', async () => {
     'tiering',
     'jobs',
     'batches',
+    'workflows',
     'schedules',
     'doctor',
     'cluster',

@@ -201,5 +201,66 @@ async function seedImports() {
   await awaitDepth(queue, { dead: 1 });
 }
 
+/**
+ * Enqueues a job, and acts as the worker that leases it. The type must be unique among the pending jobs.
+ * @param {string} queue @param {Api['NewJob'] & { type: string }} job
+ */
+export async function startWorkflow(queue, job) {
+  await enqueue(queue, job);
+  const lease = await eventually(async () => {
+    const request = { worker: 'worker-eu-1', types: [job.type], max: 1, wait_ms: 1000 };
+    const [leased] = (await api('post', '/queues/{queue}/leases', { queue }, request)).items;
+    assert.ok(leased);
+    return leased.lease;
+  });
+  /** @typedef {Omit<Api['NewStep'], 'lease'>} Step */
+  /** @param {Step[]} steps */
+  async function save(...steps) {
+    const { items } = await api(
+      'post',
+      '/queues/{queue}/steps',
+      { queue },
+      { items: steps.map((step) => ({ lease, ...step })) },
+    );
+    assert.deepEqual(
+      items.flatMap(({ error }) => error ?? []),
+      [],
+    );
+    return items.at(-1)?.step;
+  }
+  /** @param {Step} step */
+  async function wait(step) {
+    assert.equal((await save(step))?.state, 'waiting');
+    await api('post', '/queues/{queue}/leases/{lease}/release', { queue, lease }, {});
+  }
+  /** @param {string} name @param {string} type @param {number} total */
+  async function waitForChildren(name, type, total) {
+    const batch = (await save({ kind: 'children', name }))?.batch;
+    for (const i of range(total)) await enqueue(queue, { id: `${batch}-${i}`, type, batch });
+    await wait({ kind: 'children', name, enqueued: true });
+    return String(batch);
+  }
+  return { save, wait, waitForChildren };
+}
+
+async function seedWorkflows() {
+  const queue = 'workflows';
+  await api('put', '/queues/{queue}', { queue }, { jobs: true, partitions: 2, settings: { lease_ms: 3_600_000 } });
+  const refund = await startWorkflow(queue, { id: 'refund-7', type: 'refund', payload: { order: 'A-48007' } });
+  await refund.save(
+    { name: 'load order', value: JSON.parse(order(7).value), duration_ms: 9000 },
+    { name: MARKUP, value: MARKUP, duration_ms: 120 },
+    { kind: 'checkpoint', name: 'cursor', value: 4200 },
+    { kind: 'signal', name: 'objection', timeout_ms: 0 },
+  );
+  await refund.wait({ kind: 'signal', name: 'approval', timeout_ms: 172_800_000 });
+  const trial = await startWorkflow(queue, { id: 'trial-3', type: 'trial' });
+  await trial.wait({ kind: 'sleep', name: 'trial period', timeout_ms: 1_209_600_000 });
+  const album = await startWorkflow(queue, { id: 'album-9', type: 'publish' });
+  await album.waitForChildren('resize', 'resize', 3);
+  for (const id of ['reindex-1', 'reindex-2'])
+    await enqueue(queue, { id, type: 'reindex', key: 'shop-4', debounce_ms: 7_200_000, debounce_max_ms: 86_400_000 });
+}
+
 export const seed = () =>
-  Promise.all([seedOrders(), seedUnusualRecords(), seedWebhooks(), seedEmails(), seedImports()]);
+  Promise.all([seedOrders(), seedUnusualRecords(), seedWebhooks(), seedEmails(), seedImports(), seedWorkflows()]);
