@@ -27,7 +27,7 @@ def test_only_the_last_job_of_a_series_runs_and_the_others_return_its_result(bac
     eventually(lambda: second.status().superseded_by == last.id)
 
     status = first.status()
-    assert (status.state, status.superseded_by) == ("cancelled", second.id)
+    assert (status.state, status.superseded_by) == ("cancelled", last.id)
     assert f"superseded by {second.id}" in status.history[-1].text
     status = last.status()
     assert (status.state, status.debounce, status.debounce_max) == ("scheduled", timedelta(hours=1), timedelta(hours=2))

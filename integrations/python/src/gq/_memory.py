@@ -48,6 +48,8 @@ class StoredJob:
     """When the first job of its debounced series was enqueued."""
     predecessor: StoredJob | None = None
     """The last job with its key and type that started, and has to end first."""
+    successor: StoredJob | None = None
+    """The job that superseded it."""
 
     @property
     def id(self) -> str:
@@ -64,6 +66,14 @@ class StoredJob:
     @property
     def ended(self) -> bool:
         return self.state not in ("pending", "in_flight")
+
+    @property
+    def superseded_by(self) -> str | None:
+        """Like a broker, it names the newest successor."""
+        newest = self
+        while newest.successor:
+            newest = newest.successor
+        return None if newest is self else newest.id
 
 
 class MemoryQueue:
@@ -239,6 +249,7 @@ class MemoryQueue:
             "history": job.history.copy(),
             "batch": job.fields.get("batch"),
             "due_ms": job.due_ms if state == "scheduled" and not self._is_blocked(job) else None,
+            "superseded_by": job.superseded_by,
             "waiting_for": dict(step) if state == "scheduled" and (step := self.waiting_for(job)) else None,
         }
         return present(fields | job.report)
@@ -258,7 +269,7 @@ class MemoryQueue:
             job.predecessor = last if last.started else last.predecessor
             if not last.started and not last.ended:
                 job.series_ms = last.series_ms
-                last.report["superseded_by"] = job.id
+                last.successor = job
                 last.history.append({"ended_ms": self.now_ms, "worker": "", "text": f"superseded by {job.id}"})
                 self._end(last, "cancelled")
         job.due_ms = self.now_ms + job.fields["debounce_ms"]
