@@ -60,6 +60,10 @@ public final class LoopThread implements Executor, Scheduler, AutoCloseable {
         }
     }
 
+    public boolean isClosed() {
+        return pool.isShutdown();
+    }
+
     /** Drops all tasks and interrupts the running one, without waiting for it. */
     void abandon() {
         pool.shutdownNow();

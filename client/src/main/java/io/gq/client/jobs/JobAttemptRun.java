@@ -35,7 +35,7 @@ final class JobAttemptRun {
         this.progress = new Progress(worker.scheduler(), text -> {
             var unused = consumer.progress(record, text); // a lost lease is reported through onLost
         });
-        this.job = new RunningJob(queue, record, progress::tell);
+        this.job = new RunningJob(queue, record, progress::tell, worker.steps(consumer, record));
     }
 
     RunningJob job() {
@@ -125,13 +125,14 @@ final class JobAttemptRun {
         boolean first = !ended;
         ended = true;
         progress.end();
+        job.steps().close();
         return first;
     }
 
     private void settle(JobEvent outcome) {
         CompletableFuture<Void> settled = switch (outcome.kind()) {
             case COMPLETED -> consumer.complete(record, outcome.result());
-            case SNOOZED, RELEASED -> consumer.release(record, outcome.delay());
+            case SNOOZED, RELEASED, WAITING -> consumer.release(record, outcome.delay());
             case FAILED ->
                 !outcome.permanent() && worker.mayRetry(job)
                         ? consumer.retry(record, outcome.delay(), outcome.cause())

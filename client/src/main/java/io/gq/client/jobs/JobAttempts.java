@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Decides whether a worker starts a job that it has received, and holds what its attempts share. Thread-safe. */
 final class JobAttempts {
@@ -23,7 +24,11 @@ final class JobAttempts {
     private static final Duration DEFERRAL = Duration.ofSeconds(1);
 
     private final Scheduler scheduler;
+    private final LongSupplier nanoTime;
     private final String queue;
+    /** Enqueues children, and has no producer until then. */
+    private final JobQueue children;
+
     private final JobHandlers handlers;
     private final Duration timeoutDefault;
     private final int attemptsMax;
@@ -44,7 +49,9 @@ final class JobAttempts {
             int attemptsMax,
             BooleanSupplier stopped) {
         this.scheduler = runtime.loop();
+        this.nanoTime = runtime.outside().nanoTime();
         this.queue = queue;
+        this.children = new JobQueue(runtime, queue);
         this.handlers = handlers;
         this.timeoutDefault = timeoutDefault;
         this.attemptsMax = attemptsMax;
@@ -87,6 +94,15 @@ final class JobAttempts {
         return id.isEmpty()
                 ? new Identity(record.partition() + "@" + record.offset(), "")
                 : new Identity(job.key(), id);
+    }
+
+    StepStore steps(QueueConsumer consumer, QueueRecord record) {
+        return new LeasedSteps(nanoTime, children, consumer, record);
+    }
+
+    void close() {
+        log.closed();
+        children.close();
     }
 
     Scheduler scheduler() {

@@ -21,7 +21,9 @@ public final class JobEvent {
         FAILED,
         SNOOZED,
         /** The worker's shutdown interrupted the handler, and the job is redelivered without using an attempt. */
-        RELEASED
+        RELEASED,
+        /** The job waits for a sleep, a signal or its children, without a worker and without using an attempt. */
+        WAITING
     }
 
     private final Kind kind;
@@ -49,6 +51,12 @@ public final class JobEvent {
     }
 
     static JobEvent threw(RunningJob job, Throwable thrown) {
+        if (thrown instanceof AttemptEndedError ended) {
+            if (job.waiting()) {
+                return new JobEvent(Kind.WAITING, job, JobResult.NONE, null);
+            }
+            return new JobEvent(Kind.FAILED, job, JobResult.NONE, Objects.requireNonNullElse(ended.getCause(), ended));
+        }
         Optional<Throwable> snooze = thrown instanceof JobFailedException
                 ? Optional.empty()
                 : Causes.chain(thrown).stream()

@@ -88,6 +88,7 @@ public final class JobHandlers {
         } catch (Throwable e) {
             end = JobEvent.threw(job, e);
         }
+        job.steps().close();
         emit(end);
         return end;
     }
@@ -107,10 +108,14 @@ public final class JobHandlers {
     }
 
     private @Nullable String callFrom(int depth, RunningJob job) throws Exception {
-        return depth < middleware.size()
-                ? middleware.get(depth).handle(job, passed -> callFrom(depth + 1, passed))
-                : Objects.requireNonNull(byType.getOrDefault(job.type(), fallback))
-                        .handle(job);
+        try {
+            return depth < middleware.size()
+                    ? middleware.get(depth).handle(job, passed -> callFrom(depth + 1, passed))
+                    : Objects.requireNonNull(byType.getOrDefault(job.type(), fallback))
+                            .handle(job);
+        } finally {
+            job.steps().throwIfEnded(); // at each depth, so that no middleware sees a wait as a result or an exception
+        }
     }
 
     void emit(JobEvent event) {

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 public interface JobMiddleware {
 
     /**
-     * Runs on the handler's thread and within its timeout. What it returns or throws counts as the handler's outcome.
+     * Runs on the handler's thread and within its timeout. What it returns or throws counts as the handler's outcome, unless a step
+     * has ended the attempt with an {@link AttemptEndedError}. That is no failure if the job is {@linkplain RunningJob#waiting waiting}.
      *
      * @param next runs the remaining middleware and the handler
      */

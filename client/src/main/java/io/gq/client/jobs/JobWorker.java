@@ -159,7 +159,7 @@ public final class JobWorker implements AutoCloseable {
         if (present != null) {
             present.close();
         }
-        attempts.log().closed();
+        attempts.close();
         runtime.release(this);
     }
 

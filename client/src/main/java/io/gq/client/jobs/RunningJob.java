@@ -24,16 +24,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The job that a handler is running. */
+/**
+ * The job that a handler is running. Thread-safe.
+ *
+ * <p>After a failure, a crash or a wait, a handler starts again from its beginning, and each step that has ended returns what it stored.
+ * Steps are matched by kind and name. A name has 1 to 255 printable characters, and except for a checkpoint it may be used once per run. A job
+ * has at most 1,000 steps and 1 MB of values, with 64 KB per value. Breaking one of these rules fails the job permanently. The methods for
+ * steps need feature level 5, block until the broker has stored the step, and throw {@link AttemptEndedError} if the handler must not continue.
+ */
 public final class RunningJob {
 
     private final String queue;
     private final ConsumedRecord stored;
-    private final int attempt;
+    private final JobSteps steps;
     private final Consumer<String> progress;
     private final BooleanSupplier lost;
     /** Null unless a broker has delivered the job. */
@@ -42,10 +50,10 @@ public final class RunningJob {
     private volatile @Nullable JobFormat resultFormat;
     private volatile String droppedReason = "";
 
-    RunningJob(String queue, QueueRecord record, Consumer<String> progress) {
+    RunningJob(String queue, QueueRecord record, Consumer<String> progress, StepStore store) {
         this.queue = queue;
         this.stored = record.record();
-        this.attempt = record.attempts() + 1;
+        this.steps = new JobSteps(store, record.attempts() + 1, record::lost);
         this.progress = progress;
         this.lost = record::lost;
         this.record = record;
@@ -59,6 +67,18 @@ public final class RunningJob {
             @Nullable BatchResult batchResult,
             Consumer<String> progress,
             BooleanSupplier lost) {
+        this(queue, job, attempt, batchResult, progress, lost, null);
+    }
+
+    /** For internal use; call {@link io.gq.client.jobs.testing.TestJob#build} instead. */
+    public RunningJob(
+            String queue,
+            NewJob job,
+            int attempt,
+            @Nullable BatchResult batchResult,
+            Consumer<String> progress,
+            BooleanSupplier lost,
+            @Nullable StepStore store) {
         ProducerRecord sent = job.record(queue, false);
         List<RecordHeader> headers = new ArrayList<>(sent.headers());
         if (batchResult != null) {
@@ -67,7 +87,7 @@ public final class RunningJob {
         this.queue = queue;
         this.stored =
                 new ConsumedRecord(new TopicPartition(queue, 0), new Record(0, 0, sent.key(), sent.value(), headers));
-        this.attempt = attempt;
+        this.steps = new JobSteps(store, attempt, lost);
         this.progress = progress;
         this.lost = lost;
         this.record = null;
@@ -75,6 +95,10 @@ public final class RunningJob {
 
     QueueRecord record() {
         return Objects.requireNonNull(record);
+    }
+
+    JobSteps steps() {
+        return steps;
     }
 
     public String queue() {
@@ -126,9 +150,104 @@ public final class RunningJob {
                         new BatchCounts(result.batch(), 0, result.completed(), result.dead(), result.cancelled()));
     }
 
-    /** Returns the number of this attempt, starting at 1. */
+    /** Returns the number of this attempt, starting at 1. Each new step resets it to 1. */
     public int attempt() {
-        return attempt;
+        return steps.attempt();
+    }
+
+    /**
+     * Runs a function unless the step is stored, and returns the stored value. The function runs at least once, and the first value that is
+     * stored is final. It is marked as {@link StepCodec#TEXT} describes.
+     *
+     * @throws Exception whatever the function throws; nothing is stored then
+     */
+    public String step(String name, Callable<String> function) throws Exception {
+        return step(name, StepCodec.TEXT, function);
+    }
+
+    /** Works like {@link #step(String, Callable)}, for a function without a value. */
+    @SuppressWarnings("unchecked") // the action can throw no other checked exception
+    public <E extends Exception> void step(String name, StepAction<E> action) throws E {
+        try {
+            var unused = step(name, StepCodec.TEXT, () -> {
+                action.run();
+                return "";
+            });
+        } catch (Exception e) {
+            throw (E) e;
+        }
+    }
+
+    /** Works like {@link #step(String, Callable)}. The value is decoded in the first run too, so that all runs see the same one. */
+    public <T extends @Nullable Object> T step(String name, StepCodec<T> codec, Callable<? extends T> function)
+            throws Exception {
+        return steps.step(name, codec, function);
+    }
+
+    /** Returns the value that {@link #setCheckpoint} stored last, in this attempt or an earlier one. */
+    public Optional<String> checkpoint(String name) {
+        return checkpoint(name, StepCodec.TEXT);
+    }
+
+    /** Works like {@link #checkpoint(String)}. */
+    public <T> Optional<T> checkpoint(String name, StepCodec<T> codec) {
+        return steps.checkpoint(name, codec);
+    }
+
+    /** Stores or replaces a value, such as the cursor of a long loop. Only its first write resets the attempts. */
+    public void setCheckpoint(String name, String value) {
+        setCheckpoint(name, StepCodec.TEXT, value);
+    }
+
+    /** Works like {@link #setCheckpoint(String, String)}. */
+    public <T extends @Nullable Object> void setCheckpoint(String name, StepCodec<T> codec, T value) {
+        steps.setCheckpoint(name, codec, value);
+    }
+
+    /**
+     * Ends this run without using an attempt, and returns in the run that follows the sleep. The job holds no worker meanwhile.
+     *
+     * @param time at most 366 days, counted from the first call
+     */
+    public void sleep(String name, Duration time) {
+        steps.sleep(name, time);
+    }
+
+    /**
+     * Waits like {@link #sleep} until the job has received a {@linkplain JobOperations#signal signal}, which may have arrived earlier.
+     *
+     * @return the signal's value, which is "true" if it was sent without one; nothing if the wait has timed out
+     */
+    public Optional<String> waitFor(String signal, Duration timeout) {
+        return waitFor(signal, StepCodec.TEXT, timeout);
+    }
+
+    /** Works like {@link #waitFor(String, Duration)}. */
+    public <T> Optional<T> waitFor(String signal, StepCodec<T> codec, Duration timeout) {
+        return steps.waitFor(signal, codec, timeout);
+    }
+
+    /**
+     * Enqueues jobs into this queue once, and waits like {@link #sleep} until all of them have ended, in any state.
+     *
+     * @param jobs the same in every run, and without a batch. Their ids are replaced by {@code BATCH-INDEX}
+     */
+    public Children children(String name, List<NewJob> jobs) {
+        return children(name, jobs, children -> steps.store().enqueue(children));
+    }
+
+    /**
+     * Works like {@link #children(String, List)}, for a framework that has its own way to enqueue.
+     *
+     * @param enqueue must return only when this job's queue has acknowledged all of the jobs that it is given
+     */
+    public Children children(String name, List<NewJob> jobs, Consumer<List<NewJob>> enqueue) {
+        return steps.children(name, jobs, enqueue);
+    }
+
+    /** Returns true once a step has ended this run in order to wait, which middleware should not report as an error. */
+    public boolean waiting() {
+        return steps.waiting();
     }
 
     /** Shows up to 500 characters in the job's status. At most one update per second is sent. */

@@ -3,6 +3,7 @@ package io.gq.client.queue;
 import io.gq.client.GqException;
 import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.internal.Codecs;
+import io.gq.client.internal.StepMessages;
 import io.gq.core.BrokerException;
 import io.gq.core.TopicPartition;
 import io.gq.core.queue.LeaseCursor;
@@ -59,7 +60,12 @@ final class LeaseDecoder {
                     cursor.read(batch.batch(), batch.records(), record -> {
                         ConsumedRecord consumed = new ConsumedRecord(partition, record);
                         Lease lease = new Lease(leased.getToken(), duration, leased.getIsolation(), requestedAt, now);
-                        return records.add(new QueueRecord(consumed, lease, leased.getAttempts(), priority(consumed)));
+                        return records.add(new QueueRecord(
+                                consumed,
+                                lease,
+                                leased.getAttempts(),
+                                priority(consumed),
+                                StepMessages.steps(leased.getStepsList())));
                     });
                 }
                 cursor.release();

@@ -6,6 +6,7 @@ import io.gq.client.internal.Futures;
 import io.gq.client.internal.QueueCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.JobResult;
+import io.gq.core.queue.StepRequest;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
@@ -42,6 +43,7 @@ final class Leases implements LeaseRequests.Listener {
 
     private final QueueSource source;
     private final Settlements settlements;
+    private final StepSaves steps;
     private final LeaseRequests requests;
     private final PrefetchSize prefetch;
     private final StartCheck startCheck = new StartCheck();
@@ -95,6 +97,7 @@ final class Leases implements LeaseRequests.Listener {
     Leases(QueueSource source, QueueCalls calls, int prefetch, int concurrency) {
         this.source = source;
         this.settlements = new Settlements(source, calls);
+        this.steps = new StepSaves(source);
         this.prefetch = new PrefetchSize(prefetch, source.jobs(), source.now());
         this.concurrency = concurrency;
         this.readErrors = new ReadErrors(source.queue());
@@ -398,11 +401,24 @@ final class Leases implements LeaseRequests.Listener {
         return extended;
     }
 
+    StepRequest.Saved save(QueueRecord record, StepRequest step) throws InterruptedException {
+        try {
+            return steps.save(record, step);
+        } catch (GqException e) {
+            loseIfReported(record, e);
+            throw e;
+        }
+    }
+
     private void notExtended(QueueRecord record, GqException reason) {
         synchronized (this) {
             ready.remove(record);
             suspects.remove(record);
         }
+        loseIfReported(record, reason);
+    }
+
+    private void loseIfReported(QueueRecord record, GqException reason) {
         if (reason.code() == ErrorCode.LEASE_LOST && record.open()) {
             LOG.info("record cancelled or lease expired queue={} record={}", source.queue(), record);
             record.lose();

@@ -8,6 +8,9 @@ import io.gq.client.internal.QueueCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.Tags;
 import io.gq.core.queue.JobResult;
+import io.gq.core.queue.JobStep;
+import io.gq.core.queue.StepRequest;
+import io.gq.core.queue.StepValue;
 import io.gq.proto.v1.QueueInfo;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
@@ -112,6 +115,19 @@ public final class QueueConsumer implements AutoCloseable {
     /** Renews the lease and reports progress, of which 500 characters appear in the job's status. */
     public CompletableFuture<Void> progress(QueueRecord record, String text) {
         return leases.extend(SettlementKind.SETTLEMENT_KIND_EXTEND, record, Duration.ZERO, text);
+    }
+
+    /**
+     * For internal use; call the methods of {@code RunningJob} instead. Stores a step of a job, as {@link StepRequest} describes it, and
+     * waits for the response. Concurrent calls share requests, and one invalid step fails all of its request.
+     */
+    public StepRequest.Saved saveStep(
+            QueueRecord record, JobStep.Kind kind, String name, StepValue value, Duration time, boolean enqueued)
+            throws InterruptedException {
+        int partition = record.record().partition();
+        long offset = record.record().offset();
+        return leases.save(
+                record, new StepRequest(partition, offset, record.token(), kind, name, value, time, enqueued));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.gq.client.queue;
 
 import io.gq.client.consumer.ConsumedRecord;
+import io.gq.core.queue.JobStep;
 import io.gq.core.record.RecordHeader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,16 +13,18 @@ public final class QueueRecord {
     private final Lease lease;
     private final int attempts;
     private final int priority;
+    private final List<JobStep> steps;
     private volatile boolean lost;
     private volatile boolean settled;
     private volatile @Nullable String failure;
     private volatile Runnable onLost = () -> {};
 
-    QueueRecord(ConsumedRecord record, Lease lease, int attempts, int priority) {
+    QueueRecord(ConsumedRecord record, Lease lease, int attempts, int priority, List<JobStep> steps) {
         this.record = record;
         this.lease = lease;
         this.attempts = attempts;
         this.priority = priority;
+        this.steps = steps;
     }
 
     /** Returns the record as a consumer of the topic would see it. */
@@ -46,6 +49,11 @@ public final class QueueRecord {
     /** Returns the number of earlier failed attempts. */
     public int attempts() {
         return attempts;
+    }
+
+    /** Returns the steps that the job had when it was leased. */
+    public List<JobStep> steps() {
+        return steps;
     }
 
     /** Returns true once a broker has reported that the record was cancelled or that its lease expired. */

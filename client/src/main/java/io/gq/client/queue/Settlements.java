@@ -410,6 +410,14 @@ final class Settlements {
                         source.runtime().loop().execute(() -> responded(leader, pending, false, response, failure)));
     }
 
+    /** Returns true if a request that is safe to repeat may succeed later. */
+    static boolean isTransient(GqException reason) {
+        return reason.retriable()
+                || reason.outcomeUnknown()
+                || reason.code() == ErrorCode.BROKER_UNAVAILABLE
+                || reason.code() == ErrorCode.UNKNOWN_QUEUE; // by a broker that has just started
+    }
+
     private static List<LostRecords> lost(SettleResponse response, int settlement) {
         return response.getLostList().stream()
                 .filter(one -> one.getSettlement() == settlement)
@@ -434,13 +442,7 @@ final class Settlements {
                 Error error = response.getErrors(i);
                 reason = error.getName().isEmpty() ? null : Errors.fromWire(error);
             }
-            boolean retriable = reason != null
-                    && (reason.retriable()
-                            || reason.outcomeUnknown()
-                            || reason.code() == ErrorCode.BROKER_UNAVAILABLE
-                            || reason.code() == ErrorCode.UNKNOWN_QUEUE) // by a broker that has just started
-                    && one.deadline - source.now() > 0;
-            if (retriable) {
+            if (reason != null && isTransient(reason) && one.deadline - source.now() > 0) {
                 one.backingOff = true;
                 repeated.add(one);
             } else {
