@@ -16,6 +16,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Creates the client, the template and the workers. None of them contacts a broker while the application starts. */
 @AutoConfiguration
@@ -58,6 +59,15 @@ public final class GqAutoConfiguration {
             JobJson json,
             JobObservations observations,
             GqProperties properties) {
+        return template(cluster, inMemory, json, observations, properties);
+    }
+
+    private static JobTemplate template(
+            ObjectProvider<JobQueues> cluster,
+            ObjectProvider<InMemoryJobs> inMemory,
+            JobJson json,
+            JobObservations observations,
+            GqProperties properties) {
         InMemoryJobs test = inMemory.getIfAvailable();
         QueueAccess queues = test == null ? cluster.getObject() : test::queue;
         return new JobTemplate(() -> UUID.randomUUID().toString(), queues, json, observations, properties.queue());
@@ -68,13 +78,22 @@ public final class GqAutoConfiguration {
         return new HandlerScanner(beans, json, properties.queue());
     }
 
+    /** Has its own template, because a test may mock the bean. It is created late, because {@link InMemoryJobs} needs the adapter. */
     @Bean
     HandlerAdapter gqHandlerAdapter(
+            ObjectProvider<JobQueues> cluster,
+            ObjectProvider<InMemoryJobs> inMemory,
             JobJson json,
             JobObservations observations,
             ObjectProvider<JobMiddleware> middleware,
-            ApplicationEventPublisher events) {
-        return new HandlerAdapter(json, observations, middleware, events);
+            ApplicationEventPublisher events,
+            GqProperties properties) {
+        return new HandlerAdapter(
+                json,
+                observations,
+                middleware,
+                events,
+                SingletonSupplier.of(() -> template(cluster, inMemory, json, observations, properties)));
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package io.gq.spring;
 
+import io.gq.client.jobs.AttemptEndedError;
 import io.gq.client.jobs.JobEvent;
 import io.gq.client.jobs.JobFailedException;
 import io.gq.client.jobs.JobHandlers;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,16 +34,19 @@ final class HandlerAdapter {
     private final JobObservations observations;
     private final ObjectProvider<JobMiddleware> middleware;
     private final ApplicationEventPublisher events;
+    private final Supplier<JobTemplate> template;
 
     HandlerAdapter(
             JobJson json,
             JobObservations observations,
             ObjectProvider<JobMiddleware> middleware,
-            ApplicationEventPublisher events) {
+            ApplicationEventPublisher events,
+            Supplier<JobTemplate> template) {
         this.json = json;
         this.observations = observations;
         this.middleware = middleware;
         this.events = events;
+        this.template = template;
     }
 
     /**
@@ -59,9 +64,13 @@ final class HandlerAdapter {
         }
         for (Map.Entry<String, HandlerMethod> method : methods.entrySet()) {
             handlers = handlers.handle(
-                    method.getKey(), job -> result(job, method.getValue().invoke(job)));
+                    method.getKey(), job -> result(job, method.getValue().invoke(job, () -> steps(job))));
         }
         return handlers;
+    }
+
+    Steps steps(RunningJob job) {
+        return template.get().stepsOf(job);
     }
 
     private @Nullable String observe(RunningJob job, Callable<@Nullable String> attempt, BooleanSupplier aborted)
@@ -70,6 +79,12 @@ final class HandlerAdapter {
         Outcome outcome = Outcome.COMPLETED;
         try (Observation.Scope scope = observation.openScope()) {
             return attempt.call();
+        } catch (AttemptEndedError ended) {
+            outcome = outcome(ended, aborted);
+            if (ended.getCause() != null) {
+                observation.error(ended.getCause());
+            }
+            throw ended;
         } catch (Throwable failure) {
             List<Throwable> chain = Failures.chain(failure);
             Optional<JobSnoozedException> snooze = snooze(chain);
@@ -93,6 +108,16 @@ final class HandlerAdapter {
             boolean interrupted = job.lost() || Thread.currentThread().isInterrupted();
             observations.end(observation, interrupted ? Outcome.INTERRUPTED : outcome);
         }
+    }
+
+    private static Outcome outcome(AttemptEndedError ended, BooleanSupplier aborted) {
+        if (!(ended.getCause() instanceof JobFailedException failed)) {
+            return Outcome.WAITING;
+        }
+        if (aborted.getAsBoolean()) {
+            return Outcome.INTERRUPTED;
+        }
+        return failed.retriable() ? Outcome.FAILED : Outcome.REJECTED;
     }
 
     /** Ignores a snooze that the application has wrapped in a verdict of its own. */

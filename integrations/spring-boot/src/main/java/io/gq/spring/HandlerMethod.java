@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -63,7 +64,7 @@ final class HandlerMethod {
         long payloads = parameters.stream().filter(this::isPayload).count();
         if (payloads > 1) {
             throw unusable("it has " + payloads + " payload parameters. Combine them in a record; "
-                    + "the only other parameters are RunningJob and BatchCounts.");
+                    + "the only other parameters are RunningJob, Steps and BatchCounts.");
         }
     }
 
@@ -79,7 +80,11 @@ final class HandlerMethod {
 
     private boolean isPayload(Type parameter) {
         Class<?> raw = json.library().rawClass(parameter);
-        return raw != RunningJob.class && raw != BatchCounts.class;
+        return raw != RunningJob.class && raw != Steps.class && raw != BatchCounts.class;
+    }
+
+    boolean takesSteps() {
+        return parameters.stream().anyMatch(type -> json.library().rawClass(type) == Steps.class);
     }
 
     IllegalStateException unusable(String reason) {
@@ -88,9 +93,9 @@ final class HandlerMethod {
 
     /** Calls the method, and throws whatever it throws. */
     @Nullable
-    Object invoke(RunningJob job) throws Exception {
+    Object invoke(RunningJob job, Supplier<Steps> steps) throws Exception {
         Object[] arguments =
-                parameters.stream().map(type -> argument(type, job)).toArray();
+                parameters.stream().map(type -> argument(type, job, steps)).toArray();
         try {
             return invocable.invoke(bean, arguments);
         } catch (InvocationTargetException e) {
@@ -101,10 +106,13 @@ final class HandlerMethod {
         }
     }
 
-    private @Nullable Object argument(Type type, RunningJob job) {
+    private @Nullable Object argument(Type type, RunningJob job, Supplier<Steps> steps) {
         Class<?> raw = json.library().rawClass(type);
         if (raw == RunningJob.class) {
             return job;
+        }
+        if (raw == Steps.class) {
+            return steps.get();
         }
         if (raw == BatchCounts.class) {
             return job.batchResult()

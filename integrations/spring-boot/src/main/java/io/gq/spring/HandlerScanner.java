@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -17,6 +19,7 @@ import org.springframework.util.ClassUtils;
 /** Finds the {@link JobHandler} methods of all beans, including lazy ones. */
 final class HandlerScanner {
 
+    private static final Logger LOG = LoggerFactory.getLogger(HandlerScanner.class);
     private static final boolean TRANSACTIONS = ClassUtils.isPresent(
             "org.springframework.transaction.interceptor.TransactionAttributeSource",
             HandlerScanner.class.getClassLoader());
@@ -56,6 +59,12 @@ final class HandlerScanner {
                         + ", so a failed attempt would keep its partial work. "
                         + "Use @Transactional(rollbackFor = Exception.class).");
             });
+            if (handler.takesSteps() && RollbackCheck.isTransactional(beans, type, method)) {
+                LOG.warn(
+                        "a wait or failure rolls back the writes of steps that will not run again, "
+                                + "move @Transactional into the steps handler={}",
+                        handler);
+            }
         }
         return handler;
     }

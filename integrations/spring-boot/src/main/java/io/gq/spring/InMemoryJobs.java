@@ -2,6 +2,7 @@ package io.gq.spring;
 
 import io.gq.client.jobs.JobEvent;
 import io.gq.client.jobs.NewJob;
+import io.gq.client.jobs.RunningJob;
 import io.gq.client.jobs.testing.InMemoryJobQueue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,6 +62,11 @@ public final class InMemoryJobs implements SmartInitializingSingleton {
             throw new IllegalArgumentException(
                     "The payload of job '" + job.id() + "' cannot be read as " + parameter.getName() + ".", e);
         }
+    }
+
+    /** Returns the argument for calling a handler directly, with a job from {@link io.gq.client.jobs.testing.TestJob}. */
+    public Steps steps(RunningJob job) {
+        return adapter.steps(job);
     }
 
     /** Works like {@link InMemoryJobQueue#runAll}, for all queues. */

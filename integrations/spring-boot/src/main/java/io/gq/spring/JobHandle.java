@@ -3,6 +3,7 @@ package io.gq.spring;
 import io.gq.client.GqException;
 import io.gq.client.jobs.JobOperations;
 import io.gq.client.jobs.JobStatus;
+import io.gq.core.queue.StepValue;
 import io.gq.spring.JobResultException.Reason;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -41,8 +42,30 @@ public final class JobHandle {
         return queue.cancel(id, key);
     }
 
+    /** Works like {@link #signal(String, Object)}, with the value {@code true}. */
+    public void signal(String name) {
+        signal(name, null);
+    }
+
     /**
-     * Waits for the job to end and returns its result, which is null if the handler returned none.
+     * Sends a signal, which the job keeps until its handler {@linkplain Steps#waitFor waits for it}.
+     *
+     * @param value is written as JSON of at most 64 KB; null stands for {@code true}
+     * @throws IllegalArgumentException if the value cannot be serialized
+     * @throws GqException UNKNOWN_RESOURCE if the queue does not know the job. CONFLICT if the job is delayed or has ended, has the signal
+     *     with another value, or its wait has timed out
+     */
+    public void signal(String name, @Nullable Object value) {
+        try {
+            queue.signal(id, key, name, value == null ? StepValue.TRUE : json.writeValue(value));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("The signal's value cannot be written as JSON: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Waits for the job to end and returns its result, which is null if the handler returned none. For a debounced job that is superseded,
+     * it is the result of the job that runs in its place.
      *
      * @throws JobResultException if the job did not complete, or its result is not available as this type
      * @throws GqException TIMEOUT if the job has not ended within the limit; it is not cancelled

@@ -12,8 +12,8 @@ import java.lang.annotation.Target;
  * Marks a bean's method as the handler of a job type. Execution is at-least-once, so the method should be idempotent.
  * Several threads call it at a time, through the bean's proxy.
  *
- * <p>It may take, in any order, the payload, the {@link RunningJob}, and in a completion job the {@link BatchCounts}.
- * The payload is read from JSON, unless it is declared as {@code byte[]}. The return value is stored as JSON.
+ * <p>It may take, in any order, the payload, the {@link RunningJob}, its {@link Steps}, and in a completion job the
+ * {@link BatchCounts}. The payload is read from JSON, unless it is declared as {@code byte[]}. The return value is stored as JSON.
  *
  * <p>An exception fails the attempt; see {@link PermanentFailureException} and {@link RetryAfterException}. The thread
  * is interrupted if the attempt times out, the job is cancelled, or the drain timeout expires. A {@code @Transactional}

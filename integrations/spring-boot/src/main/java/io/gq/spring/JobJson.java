@@ -1,8 +1,10 @@
 package io.gq.spring;
 
 import io.gq.client.jobs.NewJob;
+import io.gq.client.jobs.StepCodec;
 import io.gq.core.queue.JobFormat;
 import io.gq.core.queue.Settlement;
+import io.gq.core.queue.StepValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -55,6 +57,32 @@ final class JobJson {
             throw e;
         }
         return Optional.of(buffer.bytes.toString(StandardCharsets.UTF_8));
+    }
+
+    /** Writes the value of a step or signal like a result, but whatever its size, which the SDK reports. */
+    StepValue writeValue(@Nullable Object value) throws IOException {
+        if (value == null) {
+            return StepValue.NONE;
+        }
+        ByteArrayOutputStream json = new ByteArrayOutputStream();
+        library.write(value, json);
+        return new StepValue(json.toString(StandardCharsets.UTF_8), false);
+    }
+
+    /** @param type must be the one that T stands for */
+    <T> StepCodec<T> codec(Type type) {
+        return new StepCodec<>() {
+            @Override
+            public StepValue encode(T value) throws IOException {
+                return writeValue(value);
+            }
+
+            @Override
+            @SuppressWarnings({"unchecked", "NullAway"}) // it is null only if null was stored
+            public T decode(StepValue stored) throws IOException {
+                return (T) read(stored.content(), stored.text() ? JobFormat.TEXT : JobFormat.UNMARKED, type);
+            }
+        };
     }
 
     @Nullable

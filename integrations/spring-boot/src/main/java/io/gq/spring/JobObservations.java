@@ -24,6 +24,8 @@ final class JobObservations {
         /** It failed permanently. */
         REJECTED,
         SNOOZED,
+        /** It waits for a sleep, a signal or its children. */
+        WAITING,
         /** It timed out, was cancelled, or outlasted the drain timeout. */
         INTERRUPTED
     }

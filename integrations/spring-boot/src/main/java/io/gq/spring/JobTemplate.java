@@ -6,6 +6,7 @@ import io.gq.client.jobs.JobBatch;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobTypeConflictException;
 import io.gq.client.jobs.NewJob;
+import io.gq.client.jobs.RunningJob;
 import io.gq.client.schedule.Schedules;
 import io.gq.core.record.BatchHeaders;
 import java.time.Duration;
@@ -71,7 +72,16 @@ public final class JobTemplate {
      */
     public JobHandle enqueue(NewJob job) {
         enqueueAll(List.of(job));
+        return handleOf(job);
+    }
+
+    JobHandle handleOf(NewJob job) {
         return job(job.id(), job.key() == null ? job.id() : job.key());
+    }
+
+    /** Returns the steps of a job, whose children go to its own queue. */
+    Steps stepsOf(RunningJob job) {
+        return new Steps(job, json, queue(job.queue()));
     }
 
     /**
@@ -122,6 +132,11 @@ public final class JobTemplate {
      */
     public Schedules.Saved schedule(String name, NewJob job, String cron, ZoneId zone, Schedules.Overlap overlap) {
         return queues.existing(queue).schedule(name, job.id(name), cron, zone, overlap);
+    }
+
+    /** Sends a signal to the job with this id, as {@link JobHandle#signal(String, Object)} does. */
+    public void signal(String id, String name, @Nullable Object value) {
+        job(id).signal(name, value);
     }
 
     /** Refers to the job with this id, preferring one without a key. It does not contact a broker. */

@@ -5,6 +5,7 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.transaction.TransactionDefinition;
@@ -22,13 +23,22 @@ final class RollbackCheck {
 
     /** Returns a declared exception that commits the method's transaction, although no rule asks for that. */
     static Optional<Class<?>> committing(ListableBeanFactory beans, Class<?> type, Method method) {
-        return beans.getBeanProvider(TransactionAttributeSource.class).stream()
-                .map(source -> source.getTransactionAttribute(method, type))
-                .filter(Objects::nonNull)
-                .filter(RollbackCheck::writes)
+        return writing(beans, type, method)
                 .flatMap(attribute ->
                         Arrays.stream(method.getExceptionTypes()).filter(thrown -> commits(attribute, sample(thrown))))
                 .findFirst();
+    }
+
+    /** Returns true if the method runs in a transaction that can write. */
+    static boolean isTransactional(ListableBeanFactory beans, Class<?> type, Method method) {
+        return writing(beans, type, method).findAny().isPresent();
+    }
+
+    private static Stream<TransactionAttribute> writing(ListableBeanFactory beans, Class<?> type, Method method) {
+        return beans.getBeanProvider(TransactionAttributeSource.class).stream()
+                .map(source -> source.getTransactionAttribute(method, type))
+                .filter(Objects::nonNull)
+                .filter(RollbackCheck::writes);
     }
 
     private static boolean writes(TransactionAttribute attribute) {
