@@ -42,6 +42,7 @@ public final class FakeCluster implements AutoCloseable {
     final Map<String, QueueInfo> queues = new ConcurrentHashMap<>();
     public final Map<String, Boolean> queuesFromStart = new ConcurrentHashMap<>();
     private final FakeLeases leases = new FakeLeases();
+    private final FakeSteps steps = new FakeSteps();
     private int answersToLose;
     private long nextProducerId = 1000;
     private int producerIds;
@@ -86,6 +87,10 @@ public final class FakeCluster implements AutoCloseable {
 
     public FakeLeases leases() {
         return leases;
+    }
+
+    public FakeSteps steps() {
+        return steps;
     }
 
     public String clusterId() {

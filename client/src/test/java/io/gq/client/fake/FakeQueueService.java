@@ -18,6 +18,8 @@ import io.gq.proto.v1.QueueDepthResponse;
 import io.gq.proto.v1.QueueInfo;
 import io.gq.proto.v1.QueuePartitionDepth;
 import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.SaveStepsRequest;
+import io.gq.proto.v1.SaveStepsResponse;
 import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.SettleResponse;
 import io.gq.proto.v1.TopicRef;
@@ -112,6 +114,11 @@ final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
     @Override
     public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> out) {
         return cluster.leases().work(out);
+    }
+
+    @Override
+    public void saveSteps(SaveStepsRequest q, StreamObserver<SaveStepsResponse> out) {
+        cluster.steps().save(q, out);
     }
 
     @Override

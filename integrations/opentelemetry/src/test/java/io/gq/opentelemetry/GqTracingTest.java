@@ -164,6 +164,25 @@ class GqTracingTest {
     }
 
     @Test
+    void shouldTraceAParentThatWaitsForItsChildWithoutAnError() {
+        JobQueue jobs = client.jobs("album").create(1);
+        jobs.submit(NewJob.ofText("album-1", "").type("publish")).join();
+        List<NewJob> photos = List.of(NewJob.ofText("photo", "").type("resize"));
+        JobWorker worker = jobs.worker()
+                .handle(
+                        "publish",
+                        job -> job.children("resize", photos).counts().batch())
+                .handle("resize", job -> "done")
+                .build();
+        background(worker::run);
+
+        assertThat(spans("process album", 3))
+                .allMatch(span -> span.getStatus().getStatusCode() == StatusCode.UNSET)
+                .extracting(SpanData::getTraceId)
+                .containsOnly(spans("send album", 2).get(0).getTraceId());
+    }
+
+    @Test
     void shouldDeduplicateEqualRecordsFromDifferentTraces() {
         client.admin().createTopic(new NewTopic("payments", 1, 1, Map.of("deduplication_enabled", "true")));
         ProducerRecord payment = ProducerRecord.ofText("payments", "42");

@@ -12,13 +12,16 @@ import io.gq.client.GqClient;
 import io.gq.client.jobs.JobEvent;
 import io.gq.client.jobs.JobFailedException;
 import io.gq.client.jobs.JobHandlers;
+import io.gq.client.jobs.JobOperations;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobSnoozedException;
+import io.gq.client.jobs.JobState;
 import io.gq.client.jobs.JobStatus;
 import io.gq.client.jobs.JobTypeConflictException;
 import io.gq.client.jobs.JobWorker;
 import io.gq.client.jobs.NewJob;
 import io.gq.client.jobs.RunningJob;
+import io.gq.client.jobs.testing.InMemoryJobQueue;
 import io.gq.client.queue.QueueChanges;
 import io.gq.core.queue.JobFormat;
 import io.gq.junit.GqBroker;
@@ -34,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 
 /** The rows of integrations/behaviours.json, which all libraries share, for the SDK and for the starter. */
@@ -59,6 +64,7 @@ class BehavioursTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Map<String, Script> SCRIPTS = new ConcurrentHashMap<>();
+    private static final Map<String, WorkflowProgram> PROGRAMS = new ConcurrentHashMap<>();
 
     private static GqBroker broker;
     private static GqClient client;
@@ -68,7 +74,33 @@ class BehavioursTest {
     /** What one job has yet to do, and what has happened to it. */
     private record Script(Queue<String> steps, CountDownLatch calls, List<String> events) {}
 
+    static class Workflows {
+        private final JobTemplate jobs;
+
+        Workflows(JobTemplate jobs) {
+            this.jobs = jobs;
+        }
+
+        @JobHandler("workflow")
+        String run(RunningJob job, Steps steps) throws Exception {
+            return PROGRAMS.get(job.id()).run(new WorkflowProgram.Spring(job.id(), steps, jobs));
+        }
+
+        @JobHandler(WorkflowProgram.CHILD)
+        void child(String ending) {
+            if (ending.equals("permanent")) {
+                throw new PermanentFailureException("out of stock");
+            }
+        }
+
+        @EventListener
+        void on(JobEvent event) {
+            note(event);
+        }
+    }
+
     @EnableAutoConfiguration
+    @Import(Workflows.class)
     static class Application {
 
         @JobHandler("t")
@@ -90,11 +122,6 @@ class BehavioursTest {
             var unused = jobs.enqueue(jobs.newJob("describe", payload, job.id() + "-copy"));
             return describe(payload);
         }
-
-        @EventListener
-        void on(JobEvent event) {
-            note(event);
-        }
     }
 
     @BeforeAll
@@ -111,7 +138,7 @@ class BehavioursTest {
             var unused = client.queues()
                     .alter(name, new QueueChanges().retryFirst(HOUR).retryMax(HOUR));
         }
-        JobHandlers handlers = JobHandlers.NONE
+        JobHandlers handlers = sdkWorkflows(client.jobs(SDK))
                 .handle("t", job -> (String) step(job, SDK))
                 .handle("describe", BehavioursTest::describe)
                 .handle("forward", job -> {
@@ -121,11 +148,23 @@ class BehavioursTest {
                                     .type("describe"));
                     return describe(job);
                 });
+        worker = client.jobs(SDK).worker().handlers(handlers).build();
+        new Thread(worker::run, "sdk-worker").start();
+    }
+
+    private static JobHandlers sdkWorkflows(JobOperations queue) {
+        JobHandlers handlers = JobHandlers.NONE
+                .handle("workflow", job -> PROGRAMS.get(job.id()).run(new WorkflowProgram.Sdk(job, queue)))
+                .handle(WorkflowProgram.CHILD, job -> {
+                    if (job.payloadText().equals("permanent")) {
+                        throw JobFailedException.permanent("out of stock");
+                    }
+                    return null;
+                });
         for (JobEvent.Kind kind : JobEvent.Kind.values()) {
             handlers = handlers.on(kind, BehavioursTest::note);
         }
-        worker = client.jobs(SDK).worker().handlers(handlers).build();
-        new Thread(worker::run, "sdk-worker").start();
+        return handlers;
     }
 
     @AfterAll
@@ -174,6 +213,10 @@ class BehavioursTest {
         Script script = SCRIPTS.get(event.job().id());
         if (script != null) {
             script.events().add(label(event.kind()));
+        }
+        WorkflowProgram program = PROGRAMS.get(event.job().id());
+        if (program != null && event.kind() != JobEvent.Kind.STARTED) {
+            program.events.add(label(event.kind()));
         }
     }
 
@@ -228,6 +271,10 @@ class BehavioursTest {
         return rows("payloads");
     }
 
+    static Stream<Arguments> workflows() throws IOException {
+        return rows("workflows");
+    }
+
     private static NewJob withOptions(NewJob plain, JsonNode options) {
         NewJob job = plain.backoff(options.path("backoff_ms")
                         .valueStream()
@@ -272,6 +319,81 @@ class BehavioursTest {
                     .contains(row.get("cause").asText());
         }
         assertThatExceptionOfType(JobTypeConflictException.class).isThrownBy(() -> submit(library, job.type("other")));
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @MethodSource("workflows")
+    void shouldRunAWorkflowAsTheTableStates(String library, JsonNode row) {
+        try (JobQueue queue = client.jobs(library)) {
+            checkWorkflow(
+                    library,
+                    row,
+                    queue,
+                    id -> await().atMost(PATIENCE)
+                            .until(() ->
+                                    queue.status(id).orElseThrow().waitingFor().isPresent()),
+                    id -> await().atMost(PATIENCE).until(() -> queue.retry(id, null)));
+        }
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @MethodSource("workflows")
+    void shouldRunAWorkflowInMemoryAsTheTableStates(String library, JsonNode row) {
+        Consumer<InMemoryJobQueue> check =
+                queue -> checkWorkflow(library, row, queue, id -> queue.runAll(), id -> queue.retry(id, null));
+        if (library.equals(SDK)) {
+            InMemoryJobQueue queue = new InMemoryJobQueue(SDK);
+            check.accept(queue.handlers(sdkWorkflows(queue)));
+        } else {
+            Applications.withoutBroker()
+                    .withUserConfiguration(InMemoryJobs.class, Workflows.class)
+                    .run(memory ->
+                            check.accept(memory.getBean(InMemoryJobs.class).queue("jobs")));
+        }
+    }
+
+    private static void checkWorkflow(
+            String library, JsonNode row, JobOperations queue, Consumer<String> untilWaiting, Consumer<String> retry) {
+        String id = UUID.randomUUID().toString();
+        WorkflowProgram program = new WorkflowProgram(row.get("program"));
+        PROGRAMS.put(id, program);
+
+        queue.submit(withOptions(NewJob.of(id, new byte[0]).type("workflow"), row.path("options")))
+                .join();
+        if (row.has("signal")) {
+            untilWaiting.accept(id);
+            JsonNode signal = row.get("signal");
+            queue.signal(
+                    id, null, signal.get("name").asText(), signal.get("value").asText());
+        } else if (queue instanceof InMemoryJobQueue memory) {
+            memory.runAll();
+            memory.status(id, null).flatMap(JobStatus::waitingFor).ifPresent(wait -> memory.timeOut(id, null));
+        }
+        if (row.has("retry")) {
+            assertThat(queue.await(id, null, PATIENCE).orElseThrow().state()).isEqualTo(JobState.DEAD);
+            retry.accept(id);
+            await().atMost(PATIENCE)
+                    .until(() -> queue.status(id, null).orElseThrow().state() != JobState.DEAD);
+        }
+        JobStatus status = queue.await(id, null, PATIENCE).orElseThrow();
+        List<String> events = texts(row.get("events"));
+        await().atMost(PATIENCE).until(() -> program.events.size() >= events.size());
+
+        assertThat(label(status.state())).isEqualTo(row.get("state").asText());
+        assertThat(program.events).isEqualTo(events);
+        assertThat(program.ran).isEqualTo(texts(row.get("ran")));
+        if (row.has("result")) {
+            JsonNode result = row.get("result");
+            assertThat(status.result()).isEqualTo(library.equals(SDK) ? result.asText() : result.toString());
+        }
+        if (row.has("cause")) {
+            assertThat(status.history().get(status.history().size() - 1).cause())
+                    .contains(row.get("cause").asText());
+        }
+    }
+
+    private static List<String> texts(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
     }
 
     @ParameterizedTest(name = "{0}: {1}")

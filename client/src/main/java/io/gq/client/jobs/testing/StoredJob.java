@@ -37,8 +37,8 @@ final class StoredJob {
 
     private Instant due;
     private boolean started;
-    /** When the debouncing of its series ends at the latest. */
-    private Instant dueMax = Instant.MAX;
+    /** When the first job that it stands in for was added. */
+    private Instant seriesStart;
     /** The job of its series that had started when this one arrived. */
     private @Nullable StoredJob predecessor;
 
@@ -51,6 +51,7 @@ final class StoredJob {
         this.afterBatch = afterBatch;
         this.offset = offset;
         this.steps = steps;
+        this.seriesStart = now;
         this.due = job.runAt().orElse(now.plus(job.delay()));
     }
 
@@ -61,7 +62,6 @@ final class StoredJob {
      * @return true if that job is now superseded
      */
     boolean debounce(Debounce times, @Nullable StoredJob last, Instant now) {
-        times.maxMs().ifPresent(maxMs -> dueMax = now.plusMillis(maxMs));
         boolean supersedes = false;
         if (last != null) {
             predecessor = last.started ? last : last.predecessor;
@@ -69,10 +69,11 @@ final class StoredJob {
             if (supersedes) {
                 last.supersededBy = job.id();
                 last.history.add(new JobStatus.Attempt(now, "", "superseded by " + job.id()));
-                dueMax = Collections.min(List.of(dueMax, last.dueMax));
+                seriesStart = last.seriesStart;
             }
         }
-        due = Collections.min(List.of(now.plusMillis(times.waitMs()), dueMax));
+        due = now.plusMillis(times.waitMs());
+        times.maxMs().ifPresent(maxMs -> due = Collections.min(List.of(due, seriesStart.plusMillis(maxMs))));
         return supersedes;
     }
 
