@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 @SharedCluster
 class WorkflowSdkTest {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration LONG = Duration.ofMinutes(2);
     private static final Duration HOUR = Duration.ofHours(1);
 
     private GqClient client;
