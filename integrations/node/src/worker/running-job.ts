@@ -1,13 +1,15 @@
 import { decode, failWhenRead, rawBytes } from '../codec.js';
 import type { Encoder } from '../encoder.js';
 import type * as wire from '../wire.js';
-import type { Job } from './job.js';
+import type { Workflow } from '../workflow/workflow.js';
+import type { WorkflowJob } from './job.js';
 
 const PROGRESS_LENGTH_MAX = 500;
 
 /** What connects a handler to the worker that runs it. */
 export interface JobControl {
   readonly signal: AbortSignal;
+  readonly workflow: Workflow;
   report(progress: string): void;
 }
 
@@ -16,14 +18,14 @@ export function jobIdOf(item: wire.Lease): string {
 }
 
 /** The handler's side of a running job. */
-export class RunningJob implements Job {
+export class RunningJob implements WorkflowJob {
   readonly id: string;
   readonly type: string;
   readonly queue: string;
-  readonly attempt: number;
+  attempt: number;
   readonly payload: unknown;
-  readonly batch: Job['batch'];
-  readonly batchResult: Job['batchResult'];
+  readonly batch: WorkflowJob['batch'];
+  readonly batchResult: WorkflowJob['batchResult'];
   readonly #record: wire.Lease['record'];
   readonly #control: JobControl;
 
@@ -61,10 +63,40 @@ export class RunningJob implements Job {
     return this.#control.signal;
   }
 
-  get progress(): Job['progress'] {
+  get progress(): WorkflowJob['progress'] {
     return (value) => {
       const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
       this.#control.report(text.slice(0, PROGRESS_LENGTH_MAX).toWellFormed());
     };
+  }
+
+  get step(): WorkflowJob['step'] {
+    return this.#bound('step');
+  }
+
+  get sleep(): WorkflowJob['sleep'] {
+    return this.#bound('sleep');
+  }
+
+  get waitFor(): WorkflowJob['waitFor'] {
+    return this.#bound('waitFor');
+  }
+
+  get children(): WorkflowJob['children'] {
+    return this.#bound('children');
+  }
+
+  get checkpoint(): WorkflowJob['checkpoint'] {
+    return this.#bound('checkpoint');
+  }
+
+  get setCheckpoint(): WorkflowJob['setCheckpoint'] {
+    return this.#bound('setCheckpoint');
+  }
+
+  /** The types of values are declared by the caller, and a workflow does not know them. */
+  #bound<Name extends keyof WorkflowJob & keyof Workflow>(name: Name): WorkflowJob[Name] {
+    const { workflow } = this.#control;
+    return workflow[name].bind(workflow) as WorkflowJob[Name];
   }
 }
