@@ -8,12 +8,14 @@ import {
   essential,
   fill,
   follow,
+  NARROW,
   open,
   page,
   row,
   scenario,
   see,
   seeColumn,
+  seeJobs,
   shownCommand,
   submit,
 } from './support/browser.js';
@@ -30,9 +32,9 @@ essential('a waiting job shows its wait, and offers only the actions that can en
   await open(`jobs/${queue}?state=scheduled`);
   /** @type {[string, RegExp, string[]][]} */
   const expected = [
-    ['refund-7', /Waits for signal approval, times out in 1d 23h/, ['Send signal', 'Cancel']],
-    ['trial-3', /Sleeps in trial period, resumes in 13d 23h/, ['Run now', 'Cancel']],
-    ['album-9', /Waits for children resize in batch children-/, ['Cancel']],
+    ['refund-7', /Waits for signal approval Times out in 1d 23h/, ['Send signal', 'Cancel']],
+    ['trial-3', /Waits for sleep trial period Resumes in 13d 23h/, ['Run now', 'Cancel']],
+    ['album-9', /Waits for children resize Batch children-/, ['Cancel']],
     ['reindex-2', /Due in 1h/, ['Run now', 'Cancel']],
   ];
   for (const [id, details, actions] of expected) {
@@ -52,6 +54,9 @@ scenario('steps are listed in order, and markup in them stays text', async () =>
   ]);
   await seeColumn('Steps', 'State', ['Completed', 'Completed', 'Completed', 'Timed out', 'Waiting']);
   assert.deepEqual((await column('Steps', 'Duration')).slice(0, 2), ['9s', '120ms']);
+  await page.setViewportSize(NARROW);
+  await row('load order').evaluate((element) => element.scrollIntoView({ block: 'center' }));
+  await audit('steps');
   await click('Show value', row(MARKUP));
   assert.equal(await dialog.getByRole('group', { name: 'Value' }).innerText(), MARKUP);
   await click('Close', dialog);
@@ -137,6 +142,7 @@ scenario('the batch of children has no seal, and its end resumes the parent', as
   await checkScreen(['children', `jobs/${queue}/batches/${batch}`, 'the children of another job']);
   await open(`jobs/${queue}/parent`);
   await follow(batch);
+  await seeJobs([1, 0].map((index) => `children-…${batch.slice(-6)}-${index}`));
   await click('Cancel open jobs');
   await submit(`Cancel jobs of ${queue}`);
   await see('Ended');

@@ -33,7 +33,7 @@ export const SCREENS = [
   ['batch', 'jobs/imports/batches/catalog-2027-01', 'page-5'],
   ['waiting-jobs', 'jobs/workflows', 'Waits for signal'],
   ['job-signal', 'jobs/workflows/refund-7', 'Waiting for the signal “approval”'],
-  ['job-sleep', 'jobs/workflows/trial-3', 'Sleeping in “trial period”'],
+  ['job-sleep', 'jobs/workflows/trial-3', 'the sleep “trial period”'],
   ['job-children', 'jobs/workflows/album-9', 'Waiting for the children “resize”'],
   ['job-superseded', 'jobs/workflows/reindex-1', 'took its place'],
   ['job-debounced', 'jobs/workflows/reindex-2', 'Debouncing'],

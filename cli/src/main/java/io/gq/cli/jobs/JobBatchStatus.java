@@ -51,7 +51,7 @@ record JobBatchStatus(BatchCounts counts, Optional<JobStatus> completion) {
         if (completion.isPresent()) {
             return "sealed";
         }
-        return counts.batch().startsWith("children-") ? "the children of a job" : "not sealed";
+        return counts.batch().matches("children-[0-9a-f]{27}") ? "the children of a job" : "not sealed";
     }
 
     String text() {

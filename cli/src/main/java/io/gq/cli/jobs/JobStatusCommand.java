@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Show job counts by state, or the details of jobs.",
-            "Without ids, it also names pending jobs that match no worker.",
+            "Without ids, WAITING counts the jobs that are in backoff, are debounced or wait for a step. It also names pending jobs that match no worker.",
             "With ids, shows the state, type, times, payload, steps, attempts and result of every job that has one of them, and what it waits for. The values of steps are shortened, except with -o json."
         })
 @CommandHelp(examples = {"gq jobs status", "gq jobs status invoice-7 --key customer-42"})
@@ -101,7 +101,7 @@ final class JobStatusCommand extends ClientCommand {
                         "unmatched",
                         unmatched.stream().map(JobStatusCommand::json).toList());
         Table table = new Table(
-                "PENDING", "IN FLIGHT", "WAITING TO RETRY", "COMPLETED", "DEAD LETTERS", "DELAYED", "CANCELLED");
+                "PENDING", "IN FLIGHT", "WAITING", "COMPLETED", "DEAD LETTERS", "DELAYED", "CANCELLED");
         table.row(
                 depth.ready(),
                 depth.leased(),

@@ -167,7 +167,7 @@ final class JobText {
                         .append(oneLine(shortened(payload, PAYLOAD_SHOWN_MAX)))
                         .append('\n'));
         if (!job.steps().isEmpty()) {
-            text.append("steps:\n").append(StepText.table(job.steps()).indent(2));
+            text.append("steps:\n").append(StepText.table(job).indent(2));
         }
         if (!job.history().isEmpty()) {
             Table table = new Table("ENDED", "WORKER", "RESULT OR CAUSE");

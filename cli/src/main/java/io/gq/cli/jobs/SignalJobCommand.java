@@ -8,6 +8,8 @@ import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.core.ErrorCode;
 import io.gq.core.queue.StepLimits;
 import io.gq.core.queue.StepValue;
 import java.time.Duration;
@@ -57,7 +59,18 @@ final class SignalJobCommand extends ClientCommand {
     @Override
     protected int run(GqClient client, Duration limit) {
         var unused = StepLimits.checkName(name);
-        StepValue value = input.read(terminal);
+        try {
+            return send(client, limit, input.read(terminal));
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNKNOWN_RESOURCE) {
+                throw e;
+            }
+            terminal.say(selection.notFound(id));
+            return ExitCodes.NOT_FOUND;
+        }
+    }
+
+    private int send(GqClient client, Duration limit, StepValue value) {
         Consumer<GqClient> send =
                 target -> target.jobs(selection.queue).within(limit).signal(id, selection.key, name, value);
         String signal = JobText.oneLine("signal '" + name + "' to job " + id + " with the "

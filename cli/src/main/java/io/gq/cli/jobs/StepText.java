@@ -2,12 +2,12 @@ package io.gq.cli.jobs;
 
 import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
+import io.gq.client.jobs.JobStatus;
 import io.gq.core.queue.BatchResult;
 import io.gq.core.queue.JobFormat;
 import io.gq.core.queue.JobStep;
 import io.gq.core.queue.StepValue;
 import java.time.Instant;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -52,13 +52,14 @@ final class StepText {
         return JobText.shortened(value.content(), VALUE_SHOWN_MAX);
     }
 
-    static String table(List<JobStep> steps) {
+    /** A wait that was still open when its job ended is shown as interrupted. */
+    static String table(JobStatus job) {
         Table table = new Table("KIND", "NAME", "STATE", "STARTED", "DURATION", "VALUE");
-        for (JobStep step : steps) {
+        for (JobStep step : job.steps()) {
             table.row(
                     step.kind().label(),
                     step.name(),
-                    state(step),
+                    job.state().terminal() && !step.hasEnded() ? "interrupted" : state(step),
                     Instant.ofEpochMilli(step.startedMs()),
                     step.hasEnded() ? JobText.duration(step.endedMs() - step.startedMs()) : "",
                     outcome(step));

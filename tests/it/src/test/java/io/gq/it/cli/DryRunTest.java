@@ -194,7 +194,6 @@ class DryRunTest {
             gq jobs cancel 1 --queue mail
             gq jobs cancel --all --queue mail
             gq jobs run-now 1 --queue mail
-            gq jobs signal 1 approval --queue mail
             gq jobs batch seal b --queue mail
             gq jobs batch cancel b --queue mail
             gq schedule create logs v --every 30d

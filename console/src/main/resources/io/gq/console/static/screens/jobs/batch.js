@@ -10,7 +10,7 @@ import { loaded } from '../../ui/states.js';
 import { html } from '../../vendor/vendor.js';
 import { bulkChange } from '../queues/bulk.js';
 import { jobButtons } from './actions.js';
-import { jobLink } from './links.js';
+import { isChildren, jobLink } from './links.js';
 import { PAYLOAD_FIELD, payloadFields } from './payload.js';
 import { jobBadge, jobDuration, stateTabs } from './states.js';
 import { JobTable, jobDetails } from './table.js';
@@ -30,8 +30,8 @@ const sealBatch = (queue, batch) =>
     },
   });
 
-/** The broker names the batch of a job's children, which needs no seal. @param {Api['Batch']} batch */
-const hasParent = ({ name, completion }) => name.startsWith('children-') && !completion;
+/** The batch of a job's children needs no seal. @param {Api['Batch']} batch */
+const hasParent = ({ name, completion }) => isChildren(name) && !completion;
 
 /** @param {Api['Batch']} batch */
 function batchBadge(batch) {

@@ -32,14 +32,14 @@ function rowsOf({ state, ended_ms = 0, steps = [] }) {
   });
 }
 
-/** Draws each step as a bar on the time axis of all rows. @param {Row[]} rows @returns {(row: Row) => View} */
-function bars(rows) {
+/** Shows each step's duration above its bar on the time axis of all rows. @param {Row[]} rows @returns {(row: Row) => View} */
+function periods(rows) {
   const fromMs = Math.min(...rows.map((row) => row.started_ms));
   const totalMs = Math.max(1, ...rows.map((row) => row.endMs - fromMs));
   /** @param {number} ms */
   const percent = (ms) => `${(100 * ms) / totalMs}%`;
   return ({ started_ms, endMs, tone }) =>
-    html`<span class="period ${tone}"><span style=${{ left: percent(started_ms - fromMs), width: percent(endMs - started_ms) }} /></span>`;
+    html`${duration(endMs - started_ms)}<span class="period ${tone}"><span style=${{ left: percent(started_ms - fromMs), width: percent(endMs - started_ms) }} /></span>`;
 }
 
 /** @param {string} queue @param {Row} row */
@@ -58,9 +58,8 @@ const valueButton = ({ kind, name, value }) =>
 const columns = (queue, rows) => [
   ['Step', ({ number, name, kind }) => [muted(`${number}. `), name, html`<small>${words(kind)}</small>`], 'name'],
   ['State', ({ label, tone }) => badge(label, tone)],
-  ['Started', ({ started_ms }) => dateTime(started_ms), 'number'],
-  ['Duration', ({ started_ms, endMs }) => duration(endMs - started_ms), 'number'],
-  ['Timeline', bars(rows)],
+  ['Started', ({ started_ms }) => dateTime(started_ms)],
+  ['Duration', periods(rows)],
   ['Value', (row) => outcome(queue, row), 'fill'],
   ['Actions', (row) => valueButton(row) || '', 'actions'],
 ];

@@ -1,6 +1,7 @@
 import { dateTime, relative } from '../../lib/format.js';
 import { ago, code } from '../../ui/inline.js';
 import { notice, paragraph } from '../../ui/states.js';
+import { html } from '../../vendor/vendor.js';
 import { batchLink, jobLink } from './links.js';
 
 /** Whether "Run now" can end the wait of a job. @param {Api['Job']} job */
@@ -11,12 +12,15 @@ export const waitsForTime = ({ state, after_batch, waiting_for }) =>
 export const successorLink = (queue, { key, superseded_by }) =>
   superseded_by && jobLink(queue, { id: superseded_by, key });
 
-/** One line about the step that a job waits for. @param {string} queue @param {Api['Step']} step */
+/** @param {View} text @param {View} detail */
+const detailed = (text, detail) => [text, ' ', html`<small>${detail}</small>`];
+
+/** A short description of the step that a job waits for. @param {string} queue @param {Api['Step']} step */
 export function waitSummary(queue, { kind, name, until_ms, batch }) {
-  if (kind === 'children') return ['Waits for children ', code(name), ' in batch ', batchLink(queue, batch)];
+  if (kind === 'children') return detailed(['Waits for children ', code(name)], ['Batch ', batchLink(queue, batch)]);
   return kind === 'signal'
-    ? ['Waits for signal ', code(name), ', times out ', ago(until_ms)]
-    : ['Sleeps in ', code(name), ', resumes ', ago(until_ms)];
+    ? detailed(['Waits for signal ', code(name)], ['Times out ', ago(until_ms)])
+    : detailed(['Waits for sleep ', code(name)], ['Resumes ', ago(until_ms)]);
 }
 
 /** @param {number} ms */
@@ -34,7 +38,7 @@ function stepNotice(queue, { kind, name, until_ms = 0, batch }) {
         `Waiting for the signal “${name}”`,
         paragraph(`If it does not arrive, the job resumes without it ${deadline(until_ms)}.`),
       )
-    : notice('info', `Sleeping in “${name}”`, paragraph(`The job resumes ${deadline(until_ms)}.`));
+    : notice('info', `Waiting for the end of the sleep “${name}”`, paragraph(`The job resumes ${deadline(until_ms)}.`));
 }
 
 /** Explains why a workflow or a debounced job is not running. @param {string} queue @param {Api['Job']} job */
