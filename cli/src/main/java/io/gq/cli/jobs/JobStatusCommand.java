@@ -100,8 +100,7 @@ final class JobStatusCommand extends ClientCommand {
                 .with(
                         "unmatched",
                         unmatched.stream().map(JobStatusCommand::json).toList());
-        Table table = new Table(
-                "PENDING", "IN FLIGHT", "WAITING", "COMPLETED", "DEAD LETTERS", "DELAYED", "CANCELLED");
+        Table table = new Table("PENDING", "IN FLIGHT", "WAITING", "COMPLETED", "DEAD LETTERS", "DELAYED", "CANCELLED");
         table.row(
                 depth.ready(),
                 depth.leased(),

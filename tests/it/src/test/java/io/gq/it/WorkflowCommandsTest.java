@@ -62,11 +62,12 @@ class WorkflowCommandsTest {
                             return job.waitFor("approval", DAY).orElseThrow();
                         })
                         .build()) {
- new Thread(worker::run).start();
+            new Thread(worker::run).start();
             awaitWait(cli, "r");
             JsonNode job = status(cli, "r");
             String wait = "waits for signal 'approval' until "
-                    + Instant.ofEpochMilli(job.at("/waiting_for/until_ms").asLong()).truncatedTo(ChronoUnit.SECONDS);
+                    + Instant.ofEpochMilli(job.at("/waiting_for/until_ms").asLong())
+                            .truncatedTo(ChronoUnit.SECONDS);
 
             assertThat(job.get("steps").findValuesAsText("state")).containsExactly("completed", "timed_out", "waiting");
             assertThat(job.at("/steps/0/value").asText()).isEqualTo(receipt);
@@ -108,7 +109,8 @@ class WorkflowCommandsTest {
     @Test
     void shouldEndASleepButNoWaitForASignalOrChildren(ClusterFixture cluster) throws Exception {
         JobCli cli = new JobCli(cluster, folder, "hurried");
-        cli.enqueued("{'id':'sleep','type':'sleep'} {'id':'signal','type':'signal'} {'id':'parent','type':'parent'}", "");
+        cli.enqueued(
+                "{'id':'sleep','type':'sleep'} {'id':'signal','type':'signal'} {'id':'parent','type':'parent'}", "");
         try (GqClient client = GqClient.connect(cluster.bootstrap());
                 JobWorker worker = client.jobs(cli.queue())
                         .worker()
@@ -118,11 +120,12 @@ class WorkflowCommandsTest {
                         })
                         .handle("signal", job -> job.waitFor("go", DAY).orElseThrow())
                         .handle("parent", job -> {
-                            job.children("parts", List.of(NewJob.ofText("part", "").type("part")));
+                            job.children(
+                                    "parts", List.of(NewJob.ofText("part", "").type("part")));
                             return "joined";
                         })
                         .build()) {
- new Thread(worker::run).start();
+            new Thread(worker::run).start();
             List.of("sleep", "signal", "parent").forEach(id -> awaitWait(cli, id));
             String batch = status(cli, "parent").at("/waiting_for/batch").asText();
 
@@ -163,7 +166,7 @@ class WorkflowCommandsTest {
                             return charged;
                         })
                         .build()) {
- new Thread(worker::run).start();
+            new Thread(worker::run).start();
             assertFails(cli.jobs("wait a"), 1, "dead");
             await().atMost(Duration.ofMinutes(1)).until(() -> status(cli, "a").hasNonNull("dead_letter"));
             cli.ok("retry a");
@@ -176,7 +179,9 @@ class WorkflowCommandsTest {
     void shouldDebounceJobsAndWaitForTheLastOfTheSeries(ClusterFixture cluster) throws Exception {
         JobCli cli = new JobCli(cluster, folder, "debounced");
         for (String id : List.of("a", "b", "c")) {
-            cli.enqueued("{'id':'#','payload':'#','key':'k','debounce_ms':600000,'debounce_max_ms':900000}".replace("#", id), "");
+            cli.enqueued(
+                    "{'id':'#','payload':'#','key':'k','debounce_ms':600000,'debounce_max_ms':900000}".replace("#", id),
+                    "");
         }
         await().atMost(Duration.ofMinutes(1)).until(() -> status(cli, "b").hasNonNull("superseded_by"));
 
