@@ -52,7 +52,8 @@ class OutsideWorldTest {
     private static final Pattern TEST_SOURCE = Pattern.compile("/(src/test|testing/src/main)/java/.*\\.java$");
 
     /** {@code Thread.sleep} and that of a time unit, imported or not. */
-    private static final Pattern SLEEP = Pattern.compile("\\bsleep\\s*\\(");
+    /** The sleep of a workflow, which takes a name first, blocks no thread. */
+    private static final Pattern SLEEP = Pattern.compile("\\bsleep\\s*\\((?!\"|name\\b|String\\b)");
 
     private static ArchRule noSystemClock() {
         return forbid(Code.accessTo(

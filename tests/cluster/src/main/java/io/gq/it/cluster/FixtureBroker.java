@@ -209,6 +209,15 @@ public final class FixtureBroker implements AutoCloseable {
 
     /** The number of live objects of each class in a broker's process. */
     public Map<String, Long> liveObjects() {
+        return histogram(1);
+    }
+
+    /** The size of a broker's heap after a full collection. */
+    public long liveBytes() {
+        return histogram(2).values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private Map<String, Long> histogram(int column) {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         try (BufferedReader histogram = new ProcessBuilder(jcmd, Long.toString(pid()), "GC.class_histogram")
                 .start()
@@ -217,7 +226,8 @@ public final class FixtureBroker implements AutoCloseable {
                     .lines()
                     .map(line -> line.strip().split(" +"))
                     .filter(fields -> fields.length > 3 && fields[0].endsWith(":"))
-                    .collect(Collectors.toMap(fields -> fields[3], fields -> Long.parseLong(fields[1]), Long::sum));
+                    .collect(
+                            Collectors.toMap(fields -> fields[3], fields -> Long.parseLong(fields[column]), Long::sum));
             if (counts.isEmpty()) {
                 throw new IllegalStateException("jcmd printed no histogram of broker " + node());
             }

@@ -1,5 +1,8 @@
 package io.gq.it.tiering;
 
+import static io.gq.it.Benchmarks.pairs;
+import static io.gq.it.Benchmarks.report;
+import static io.gq.it.Benchmarks.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,9 +13,9 @@ import io.gq.client.consumer.OffsetReset;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.TopicPartition;
+import io.gq.it.Benchmarks;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
-import io.gq.it.cluster.FixtureBroker;
 import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.Topics;
@@ -20,15 +23,11 @@ import io.gq.proto.v1.ReplicaStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleSupplier;
-import java.util.function.DoubleUnaryOperator;
-import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,29 +43,12 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TieringBenchmark {
 
-    private static final int PAIRS = Integer.getInteger("pairs", 5);
     private static final int RECORDS_PER_MB = 1_024;
     private static final int SLICE_MB = 512;
     private static final int HISTORY_MB = 512;
     private static final int TAIL_MB = 64;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("warmUp", 100));
-
-    /** The options of {@code bin/launch.sh}, in place of those that make a test's brokers start quickly. */
-    private static final List<String> PRODUCTION_JVM = List.of(
-            "-Xms1g",
-            "-Xmx1g",
-            "-XX:-UseSerialGC",
-            "-XX:+UseG1GC",
-            "-XX:G1HeapRegionSize=4m",
-            "-XX:ThreadPriorityPolicy=1",
-            "-XX:+UseTransparentHugePages",
-            "-XX:TieredStopAtLevel=4",
-            "-XX:CompileThresholdScaling=1",
-            "-XX:MaxInlineLevel=7",
-            "-XX:FreqInlineSize=150",
-            "-XX:InlineSmallCode=1000",
-            "-XX:LoopOptsCount=5");
 
     @TempDir
     static Path folder;
@@ -89,10 +71,7 @@ class TieringBenchmark {
                 .set("storage.preallocate_bytes", "4MB")
                 .set("storage.cleanup_interval", "5s")
                 .build();
-        for (FixtureBroker broker : cluster.brokers()) {
-            PRODUCTION_JVM.forEach(broker::jvmOption);
-        }
-        cluster.startAll();
+        Benchmarks.start(cluster);
         topics = new Topics(cluster);
         client = cluster.connect();
     }
@@ -240,43 +219,5 @@ class TieringBenchmark {
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> onLeader(topic).getBytes() <= (long) megabytesMax << 20);
-    }
-
-    private static double seconds(Runnable work) {
-        long startNs = System.nanoTime();
-        work.run();
-        return (System.nanoTime() - startNs) / 1e9;
-    }
-
-    /** Runs at least one pair to warm up, and then alternates the order. */
-    private static double[][] pairs(Duration warmUp, DoubleSupplier first, DoubleSupplier second) {
-        long warmNs = System.nanoTime() + warmUp.toNanos();
-        do {
-            var unused = first.getAsDouble() + second.getAsDouble();
-        } while (System.nanoTime() - warmNs < 0);
-        double[][] pairs = new double[PAIRS][2];
-        for (int i = 0; i < PAIRS; i++) {
-            for (int side : i % 2 == 0 ? List.of(0, 1) : List.of(1, 0)) {
-                pairs[i][side] = (side == 0 ? first : second).getAsDouble();
-            }
-        }
-        return pairs;
-    }
-
-    private static void report(String measure, double[][] pairs, DoubleUnaryOperator figure) {
-        double[] ratios = sorted(pairs, pair -> figure.applyAsDouble(pair[1]) / figure.applyAsDouble(pair[0]));
-        System.out.printf(
-                Locale.ROOT,
-                "%s: %.2f and %.2f; ratio %.2f (%.2f to %.2f)%n",
-                measure,
-                sorted(pairs, pair -> figure.applyAsDouble(pair[0]))[PAIRS / 2],
-                sorted(pairs, pair -> figure.applyAsDouble(pair[1]))[PAIRS / 2],
-                ratios[PAIRS / 2],
-                ratios[0],
-                ratios[PAIRS - 1]);
-    }
-
-    private static double[] sorted(double[][] pairs, ToDoubleFunction<double[]> value) {
-        return Arrays.stream(pairs).mapToDouble(value).sorted().toArray();
     }
 }

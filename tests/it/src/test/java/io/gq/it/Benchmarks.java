@@ -1,0 +1,81 @@
+package io.gq.it;
+
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.DoubleSupplier;
+import java.util.function.DoubleUnaryOperator;
+import java.util.function.ToDoubleFunction;
+
+/** Measures two things in alternation, because the machine's speed varies more than they differ. */
+public final class Benchmarks {
+
+    private static final int PAIRS = Integer.getInteger("pairs", 5);
+
+    /** The options of {@code bin/launch.sh}, in place of those that make a test's brokers start quickly. */
+    private static final List<String> PRODUCTION_JVM = List.of(
+            "-Xms1g",
+            "-Xmx1g",
+            "-XX:-UseSerialGC",
+            "-XX:+UseG1GC",
+            "-XX:G1HeapRegionSize=4m",
+            "-XX:ThreadPriorityPolicy=1",
+            "-XX:+UseTransparentHugePages",
+            "-XX:TieredStopAtLevel=4",
+            "-XX:CompileThresholdScaling=1",
+            "-XX:MaxInlineLevel=7",
+            "-XX:FreqInlineSize=150",
+            "-XX:InlineSmallCode=1000",
+            "-XX:LoopOptsCount=5");
+
+    private Benchmarks() {}
+
+    /** Starts the brokers as they would run in production. */
+    public static void start(ClusterFixture cluster) {
+        for (FixtureBroker broker : cluster.brokers()) {
+            PRODUCTION_JVM.forEach(broker::jvmOption);
+        }
+        cluster.startAll();
+    }
+
+    public static double seconds(Runnable work) {
+        long startNs = System.nanoTime();
+        work.run();
+        return (System.nanoTime() - startNs) / 1e9;
+    }
+
+    /** Runs at least one pair to warm up, and then alternates the order. */
+    public static double[][] pairs(Duration warmUp, DoubleSupplier first, DoubleSupplier second) {
+        long warmNs = System.nanoTime() + warmUp.toNanos();
+        do {
+            var unused = first.getAsDouble() + second.getAsDouble();
+        } while (System.nanoTime() - warmNs < 0);
+        double[][] pairs = new double[PAIRS][2];
+        for (int i = 0; i < PAIRS; i++) {
+            for (int side : i % 2 == 0 ? List.of(0, 1) : List.of(1, 0)) {
+                pairs[i][side] = (side == 0 ? first : second).getAsDouble();
+            }
+        }
+        return pairs;
+    }
+
+    public static void report(String measure, double[][] pairs, DoubleUnaryOperator figure) {
+        double[] ratios = sorted(pairs, pair -> figure.applyAsDouble(pair[1]) / figure.applyAsDouble(pair[0]));
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %.2f and %.2f; ratio %.2f (%.2f to %.2f)%n",
+                measure,
+                sorted(pairs, pair -> figure.applyAsDouble(pair[0]))[PAIRS / 2],
+                sorted(pairs, pair -> figure.applyAsDouble(pair[1]))[PAIRS / 2],
+                ratios[PAIRS / 2],
+                ratios[0],
+                ratios[PAIRS - 1]);
+    }
+
+    private static double[] sorted(double[][] pairs, ToDoubleFunction<double[]> value) {
+        return Arrays.stream(pairs).mapToDouble(value).sorted().toArray();
+    }
+}

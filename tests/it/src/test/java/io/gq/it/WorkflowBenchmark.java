@@ -1,0 +1,281 @@
+package io.gq.it;
+
+import static io.gq.it.Benchmarks.pairs;
+import static io.gq.it.Benchmarks.report;
+import static io.gq.it.Benchmarks.seconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.client.GqClient;
+import io.gq.client.jobs.JobEvent;
+import io.gq.client.jobs.JobHandler;
+import io.gq.client.jobs.JobQueue;
+import io.gq.client.jobs.JobWorker;
+import io.gq.client.jobs.NewJob;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.FixtureBroker;
+import io.gq.it.cluster.Profile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+
+/** Measures what steps and waiting jobs cost, on three brokers and queues of six partitions. */
+@Timeout(1_800)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class WorkflowBenchmark {
+
+    private static final int WAITING = Integer.getInteger("waiting", 100_000);
+    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("warmUp", 100));
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration WEEK = Duration.ofDays(7);
+    private static final int JOBS = 30_000;
+    private static final int STEPS_PER_JOB = 10;
+    private static final int SAMPLES = 100;
+    private static final String PAYLOAD = "p".repeat(100);
+    private static final AtomicLong IDS = new AtomicLong();
+
+    private static ClusterFixture cluster;
+    private static GqClient client;
+    private static JobQueue quiet;
+
+    @BeforeAll
+    static void start() {
+        cluster = ClusterFixture.named("workflow-benchmark")
+                .profile(Profile.SHIPPED)
+                .build();
+        Benchmarks.start(cluster);
+        client = cluster.connect();
+        quiet = client.jobs("quiet").create(6);
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @Test
+    @Order(1)
+    void steps() {
+        JobHandler stepping = job -> {
+            for (int i = 0; i < STEPS_PER_JOB; i++) {
+                var unused = job.step("step " + i, () -> PAYLOAD);
+            }
+            return "";
+        };
+        for (int concurrency : List.of(256, 64, 8)) {
+            // The steps' side also pays for its jobs, which are a tenth as many.
+            int count = JOBS * Math.min(64, concurrency) / 64;
+            Runnable jobs = () -> run(quiet, "plain", count, concurrency, job -> "");
+            Runnable steps = () -> run(quiet, "steps", count / STEPS_PER_JOB, concurrency, stepping);
+            report(
+                    "brokers' CPU microseconds per job and per step, " + concurrency + " at a time",
+                    pairs(
+                            concurrency == 256 ? WARM_UP : Duration.ZERO,
+                            () -> cpuSeconds(jobs),
+                            () -> cpuSeconds(steps)),
+                    cpu -> cpu * 1e6 / count);
+            report(
+                    "jobs and steps per second, " + concurrency + " at a time",
+                    pairs(Duration.ZERO, () -> seconds(jobs), () -> seconds(steps)),
+                    time -> count / time);
+        }
+    }
+
+    @Test
+    @Order(2)
+    void signals() {
+        JobQueue crowded = client.jobs("signals").create(6);
+        JobHandler waiting = job -> job.waitFor("go", WEEK).orElseThrow();
+        describeBrokers("before");
+        run(crowded, "waiting", WAITING, 256, waiting);
+        describeBrokers(WAITING + " waiting for a signal");
+        compareRates(crowded, "signals");
+
+        BlockingQueue<Long> startedNs = new LinkedBlockingQueue<>();
+        BlockingQueue<String> parked = new LinkedBlockingQueue<>();
+        try (JobWorker worker = crowded.worker()
+                .handle("timed", job -> started(startedNs))
+                .handle("resumed", job -> waiting.handle(job) + started(startedNs))
+                .on(JobEvent.Kind.WAITING, event -> parked.add(event.job().id()))
+                .build()) {
+            new Thread(worker::run).start();
+            DoubleSupplier delivery = () -> medianMs(() ->
+                    latencyMs(startedNs, () -> crowded.enqueue(job("timed")).join()));
+            DoubleSupplier resumption = () -> medianMs(() -> {
+                crowded.enqueue(job("resumed")).join();
+                String id = take(parked);
+                return latencyMs(startedNs, () -> crowded.signal(id, null, "go", "yes"));
+            });
+            report(
+                    "milliseconds (p50) from an enqueue and from a signal to the handler",
+                    pairs(WARM_UP.dividedBy(4), delivery, resumption),
+                    ms -> ms);
+        }
+        for (int times = 2; times <= 3; times++) {
+            run(crowded, "waiting", WAITING, 256, waiting);
+            describeBrokers(times * WAITING + " waiting for a signal");
+        }
+        client.queues().delete("signals");
+        client.admin().deleteTopic("signals");
+    }
+
+    @Test
+    @Order(3)
+    void children() {
+        JobQueue crowded = client.jobs("parents").create(6);
+        run(
+                crowded,
+                "parent",
+                WAITING,
+                256,
+                job -> job.children("c", List.of(job("slow child"))).counts().toString());
+        describeBrokers(WAITING + " waiting for a child");
+        compareRates(crowded, "children");
+
+        BlockingQueue<Long> startedNs = new LinkedBlockingQueue<>();
+        try (JobWorker worker = crowded.worker()
+                .handle(
+                        "fan-out",
+                        job -> job.children("c", List.of(job("child"))).jobs().size() + started(startedNs))
+                .handle("child", job -> "")
+                .build()) {
+            new Thread(worker::run).start();
+            print(
+                    "milliseconds (p50) for a new parent with one child: %.0f",
+                    medianMs(() -> latencyMs(
+                            startedNs, () -> crowded.enqueue(job("fan-out")).join())));
+        }
+        AtomicLong resumed = new AtomicLong();
+        try (JobWorker worker = crowded.worker()
+                .concurrency(64)
+                .handle("slow child", job -> "")
+                .handle("parent", job -> Long.toString(resumed.incrementAndGet()))
+                .build()) {
+            new Thread(worker::run).start();
+            print(
+                    "seconds to run all children and resume their parents: %.1f",
+                    seconds(() -> awaitCount(resumed, WAITING)));
+        }
+    }
+
+    private static void compareRates(JobQueue crowded, String awaited) {
+        report(
+                "jobs per second in another queue and beside the jobs that wait for " + awaited,
+                pairs(
+                        Duration.ZERO,
+                        () -> seconds(() -> run(quiet, "plain", JOBS, 8, job -> "")),
+                        () -> seconds(() -> run(crowded, "plain", JOBS, 8, job -> ""))),
+                time -> JOBS / time);
+    }
+
+    /** What the brokers do without requests slows both queues of a pair, so it is reported by itself. */
+    private static void describeBrokers(String state) {
+        LockSupport.parkNanos(Duration.ofSeconds(20).toNanos()); // the records of waiting jobs are copied meanwhile
+        double cores =
+                cpuSeconds(() -> LockSupport.parkNanos(Duration.ofSeconds(10).toNanos())) / 10;
+        FixtureBroker broker = cluster.node(1);
+        double heapBytes = (double) broker.liveBytes();
+        double tableBytes = Stream.of("cache", "changes")
+                .mapToDouble(use -> broker.metric("gq_table_memory_bytes{use=\"" + use + "\"}")
+                        .orElseThrow())
+                .sum();
+        print(
+                state + ": idle brokers use %.3f cores; a heap has %.0f MB, of which tables have %.0f MB",
+                cores,
+                heapBytes / 1e6,
+                tableBytes / 1e6);
+    }
+
+    /** Enqueues jobs while a worker runs them, until each has completed or waits. */
+    private static void run(JobQueue queue, String type, int count, int concurrency, JobHandler handler) {
+        AtomicLong ended = new AtomicLong();
+        Consumer<JobEvent> counter = event -> ended.incrementAndGet();
+        try (JobWorker worker = queue.worker()
+                .concurrency(concurrency)
+                .handle(type, handler)
+                .on(JobEvent.Kind.COMPLETED, counter)
+                .on(JobEvent.Kind.WAITING, counter)
+                .build()) {
+            new Thread(worker::run).start();
+            List<CompletableFuture<Void>> enqueued = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                enqueued.add(queue.enqueue(job(type)));
+            }
+            enqueued.forEach(CompletableFuture::join);
+            awaitCount(ended, count);
+            assertThat(worker.drain(PATIENCE)).isTrue();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static void awaitCount(AtomicLong counter, int count) {
+        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).until(() -> counter.get() >= count);
+    }
+
+    private static NewJob job(String type) {
+        return NewJob.ofText("job-" + IDS.incrementAndGet(), PAYLOAD).type(type);
+    }
+
+    private static String started(BlockingQueue<Long> startedNs) {
+        startedNs.add(System.nanoTime());
+        return "";
+    }
+
+    private static double latencyMs(BlockingQueue<Long> startedNs, Runnable request) {
+        LockSupport.parkNanos(Duration.ofMillis(10).toNanos()); // the previous entries are applied meanwhile
+        long sentNs = System.nanoTime();
+        request.run();
+        return (take(startedNs) - sentNs) / 1e6;
+    }
+
+    private static double medianMs(DoubleSupplier sample) {
+        return DoubleStream.generate(sample).limit(SAMPLES).sorted().toArray()[SAMPLES / 2];
+    }
+
+    private static <T> T take(BlockingQueue<T> queue) {
+        try {
+            return queue.take();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static double cpuSeconds(Runnable work) {
+        double before = cpuSeconds();
+        work.run();
+        return cpuSeconds() - before;
+    }
+
+    private static double cpuSeconds() {
+        return cluster.brokers().stream()
+                .mapToDouble(broker -> ProcessHandle.of(broker.pid())
+                                .flatMap(process -> process.info().totalCpuDuration())
+                                .orElseThrow()
+                                .toNanos()
+                        / 1e9)
+                .sum();
+    }
+
+    private static void print(String format, Object... figures) {
+        System.out.println(String.format(Locale.ROOT, format, figures));
+    }
+}
