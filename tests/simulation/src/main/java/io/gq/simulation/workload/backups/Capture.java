@@ -112,8 +112,9 @@ public final class Capture implements AutoCloseable {
         List<CapturedTopic.Partition> partitions = new ArrayList<>();
         for (var partition : definition.getPartitionsList()) {
             String group = partition.getGroupId();
-            partitions.add(
-                    new CapturedTopic.Partition(captured.get(group).getEndOffset(), batches(group), rows(group)));
+            CapturedPartitionInfo info = captured.get(group);
+            partitions.add(new CapturedTopic.Partition(
+                    info.getStartOffset(), info.getEndOffset(), batches(group), rows(group)));
         }
         return new CapturedTopic(definition, partitions);
     }
@@ -140,6 +141,7 @@ public final class Capture implements AutoCloseable {
         BackupRecordsRequest.Builder request = BackupRecordsRequest.newBuilder()
                 .setSession(id(node).getSession())
                 .setGroupId(group)
+                .setFromOffset(captured.get(group).getStartOffset())
                 .setToOffset(captured.get(group).getEndOffset());
         while (request.getFromOffset() < request.getToOffset()) {
             ByteString page = router.call(node, BackupsGrpc.getReadRecordsMethod(), request.build())

@@ -11,10 +11,10 @@ import java.util.List;
 public record CapturedTopic(TopicRecord definition, List<Partition> partitions) {
 
     /**
-     * @param batches pages of consecutive batches, from offset 0 to the end offset
+     * @param batches pages of consecutive batches, from the start offset to the end offset
      * @param rows pages of the partition's tables
      */
-    record Partition(long endOffset, List<ByteString> batches, List<ByteString> rows) {
+    record Partition(long startOffset, long endOffset, List<ByteString> batches, List<ByteString> rows) {
 
         List<StoredRecord> records() {
             return batches.stream()

@@ -3,6 +3,7 @@ package io.gq.simulation.workload.backups;
 import com.google.protobuf.ByteString;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.proto.v1.AdvanceStartRequest;
 import io.gq.proto.v1.CreateLoadingTopicRequest;
 import io.gq.proto.v1.LoadRecordsRequest;
 import io.gq.proto.v1.LoadRowsRequest;
@@ -17,6 +18,7 @@ import io.gq.simulation.workload.client.QueueSetup;
 import io.gq.simulation.workload.client.Router;
 import io.gq.simulation.workload.client.Topic;
 import io.grpc.StatusRuntimeException;
+import java.util.List;
 
 /** Restores a captured topic and its queue under another name, and repeats each step until it succeeds. */
 public final class Restore {
@@ -32,16 +34,25 @@ public final class Restore {
         this.partition = new TopicPartition(name, 0);
     }
 
-    public void run() {
+    /** Returns the restored topic. */
+    public Topic run() {
         step("create", this::create);
         for (int number = 0; number < source.partitions().size(); number++) {
             partition = new TopicPartition(partition.topic(), number);
             loading = loading.toBuilder().setPartition(number).build();
             step("append", () -> router.atLeader(partition, this::append));
+            if (current().startOffset() > 0) {
+                router.stage().reached("restore: the log was trimmed");
+                step("advance the start", this::advanceStart);
+            }
             step("put the rows", this::putRows);
         }
         step("open", this::open);
         QueueSetup.awaitKnown(router, partition.topic());
+        return new Topic(
+                partition.topic(),
+                loading.getTopic().getId(),
+                source.partitions().size());
     }
 
     private void step(String name, Runnable step) {
@@ -81,8 +92,11 @@ public final class Restore {
         long endOffset =
                 router.call(node, LoadsGrpc.getProgressMethod(), loading).getEndOffset();
         try (var stream = router.client().open(node, LoadsGrpc.getAppendMethod())) {
-            for (ByteString page : current().batches()) {
-                long pageEnd = CapturedTopic.endOffsetOf(page);
+            // A log that retention has emptied still needs its end offset.
+            for (ByteString page : current().batches().isEmpty()
+                    ? List.of(ByteString.EMPTY)
+                    : current().batches()) {
+                long pageEnd = page.isEmpty() ? current().endOffset() : CapturedTopic.endOffsetOf(page);
                 if (pageEnd > endOffset) {
                     stream.send(LoadRecordsRequest.newBuilder()
                             .setPartition(loading)
@@ -100,6 +114,14 @@ public final class Restore {
             throw CallFailure.of(e);
         }
         return endOffset;
+    }
+
+    private void advanceStart() {
+        AdvanceStartRequest request = AdvanceStartRequest.newBuilder()
+                .setPartition(loading)
+                .setStartOffset(current().startOffset())
+                .build();
+        router.atLeader(partition, LoadsGrpc.getAdvanceStartMethod(), request);
     }
 
     /** The tables of a short run fit one request. */
