@@ -29,6 +29,7 @@ import io.gq.simulation.workload.queues.JobWorkload;
 import io.gq.simulation.workload.queues.QueueWorkload;
 import io.gq.simulation.workload.routes.RouteWorkload;
 import io.gq.simulation.workload.transactions.TransactionWorkload;
+import io.gq.simulation.workload.workflows.WorkflowWorkload;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -50,6 +51,7 @@ public final class Workloads {
         all.put("queues", QueueWorkload::new);
         all.put("jobs", JobWorkload::new);
         all.put("batches", JobBatchWorkload::new);
+        all.put("workflows", WorkflowWorkload::new);
         all.put("delays", DelayWorkload::new);
         all.put("schedules", ScheduleWorkload::new);
         all.put("compaction", CompactionWorkload::new);

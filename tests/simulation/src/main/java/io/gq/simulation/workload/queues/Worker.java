@@ -37,9 +37,7 @@ final class Worker implements Runnable {
         this.random = stage.random();
         this.queue = queue;
         this.request = options.setQueue(queue.name()).setBytesMax(1 << 20).build();
-        this.connection = streams
-                ? new StreamConnection(router, queue.topic, request)
-                : new UnaryConnection(router, queue.topic, request);
+        this.connection = Connection.of(router, queue.topic, request, streams);
         this.reliable = reliable;
     }
 
