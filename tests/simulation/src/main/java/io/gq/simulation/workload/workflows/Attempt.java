@@ -102,8 +102,10 @@ final class Attempt {
     }
 
     private void saveUnlessEnded(StepKind kind, Operation operation) {
-        JobStep step =
-                loaded(kind, operation).filter(JobTrail::hasEnded).orElseGet(() -> save(request(kind, operation)));
+        // A handler that overlooks a stored step writes another value, which must not replace the first.
+        JobStep step = loaded(kind, operation)
+                .filter(stored -> JobTrail.hasEnded(stored) && !worker.hasMishap(6))
+                .orElseGet(() -> save(request(kind, operation)));
         if (kind == StepKind.STEP_KIND_SIGNAL && JobTrail.hasEnded(step)) {
             stage.reached(
                     step.getState() == StepState.STEP_STATE_TIMED_OUT

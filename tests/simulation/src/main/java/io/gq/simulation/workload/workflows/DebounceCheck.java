@@ -32,7 +32,7 @@ final class DebounceCheck {
                 JobTrail trail = series.get(index);
                 List<JobTrail> successors = series.subList(index + 1, series.size());
                 checkSuperseded(trail, successors);
-                successors.forEach(successor -> checkOrder(trail, successor));
+                if (!history.keyLimits) { successors.forEach(successor -> checkOrder(trail, successor)); }
             }
         }
     }
@@ -48,12 +48,13 @@ final class DebounceCheck {
                 "Job %s has started, but was superseded by %s.",
                 trail,
                 by);
+        // A status may skip successors that were superseded themselves.
         String next = successors.stream()
-                .filter(successor -> successor.last != null)
-                .map(successor -> successor.job.id())
+                .filter(one -> one.last != null && (one.job.id().equals(by) || one.last.getSupersededBy().isEmpty()))
+                .map(one -> one.job.id())
                 .findFirst()
                 .orElse("none");
-        require(by.equals(next), "Job %s was superseded by %s, but the next of its series is %s.", trail, by, next);
+        require(by.equals(next), "Job %s was superseded by %s, but its successor is %s.", trail, by, next);
     }
 
     private static void checkOrder(JobTrail predecessor, JobTrail successor) {

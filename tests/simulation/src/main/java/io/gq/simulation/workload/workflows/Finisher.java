@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Works until every job of a queue has ended, and checks the history. It sends only the signals that a job would otherwise await endlessly.
- * One last job, the sentinel, gets its signal after retention has deleted its record, which shows that a waiting job does not hold the log.
+ * Works until every job of a queue has ended, and checks the history. It sends only the signals that a job would otherwise await endlessly,
+ * and only after retention has deleted the job's record, which shows that a waiting job does not hold the log. A last job, the sentinel,
+ * ensures that there is such a wait.
  */
 final class Finisher implements Runnable {
 
@@ -87,8 +88,8 @@ final class Finisher implements Runnable {
             return;
         }
         // Retention pauses while a broker distrusts its clock.
-        if (trail.job.equals(sentinel) && !stage.clockHasJumped()) {
-            queue.readStartOffset(router, queue.partitionOf(sentinel));
+        if ( !stage.clockHasJumped()) {
+            queue.readStartOffset(router, queue.partitionOf(trail.job));
             if (!queue.isTrimmed(job.getPartition(), job.getOffset())) {
                 return;
             }

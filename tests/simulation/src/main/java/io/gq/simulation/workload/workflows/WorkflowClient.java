@@ -3,6 +3,7 @@ package io.gq.simulation.workload.workflows;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.Debounce;
+import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.DeadLetterScan;
 import io.gq.proto.v1.JobInfo;
 import io.gq.proto.v1.JobState;
@@ -54,7 +55,7 @@ final class WorkflowClient {
             List<PlannedJob> jobs = new ArrayList<>();
             for (int left = Draw.between(random, 1, 2); left > 0; left--) {
                 String id = queue.unique();
-                jobs.add(PlannedJob.of(id, random.nextBoolean() ? id : anyKey(), "a", program(Role.ROOT)));
+                jobs.add(PlannedJob.of(id, random.nextBoolean() ? id : "key-of-" + id, "a", program(Role.ROOT)));
             }
             enqueue(jobs);
             if (Draw.oneIn(random, 4)) {
@@ -62,7 +63,7 @@ final class WorkflowClient {
             }
             return;
         }
-        String key = anyKey();
+        String key = "key-" + random.nextInt(2);
         for (int left = Draw.between(random, 1, 3); left > 0; left--) {
             enqueue(Draw.oneIn(random, 4) ? List.of(debounced(key), debounced(key)) : List.of(debounced(key)));
             stage.pause(Draw.millis(random, 0, 600));
@@ -76,9 +77,7 @@ final class WorkflowClient {
         }
     }
 
-    private String anyKey() {
-        return "key-" + random.nextInt(2);
-    }
+    
 
     private Program program(Role role) {
         return new Program(role, random.nextInt(1 << 30));
@@ -159,6 +158,18 @@ final class WorkflowClient {
             queue.intend(trail, Intent.RUN_NOW);
             settle(job, SettlementKind.SETTLEMENT_KIND_RUN_NOW);
         }
+    }
+
+    /** Switching priorities or key limits makes the queue index its open jobs again, including those whose records the log has lost. */
+    void alter() {
+        AlterQueueRequest request = AlterQueueRequest.newBuilder()
+                .setName(queue.name())
+                .setPriorities(random.nextBoolean())
+                .setRunningMax(Draw.oneOf(random, List.of(0, 0, 4)))
+                .setKeyRunningMax(queue.history.keyLimits ? random.nextInt(3) : 0)
+                .build();
+        stage.note("alter queue " + request.toString().replace('\n', ' '));
+        router.atAny(QueuesGrpc.getAlterMethod(), request);
     }
 
     private void retry(JobTrail trail) {

@@ -21,17 +21,21 @@ final class WorkflowHistory {
     private final Map<String, JobTrail> trails = new LinkedHashMap<>();
     private final int generation;
 
-    WorkflowHistory() {
-        this(0);
+    /** Whether the queue may have limits per key, which decide instead of a series' order when its next job starts. */
+    final boolean keyLimits;
+
+    WorkflowHistory(boolean keyLimits) {
+        this(0, keyLimits);
     }
 
-    private WorkflowHistory(int generation) {
+    private WorkflowHistory(int generation, boolean keyLimits) {
+        this.keyLimits = keyLimits;
         this.generation = generation;
     }
 
     /** Call it once a capture that began at this time has ended. */
     WorkflowHistory capturedAt(long beginNs) {
-        WorkflowHistory copy = new WorkflowHistory(generation + 1);
+        WorkflowHistory copy = new WorkflowHistory(generation + 1, keyLimits);
         trails.forEach((id, trail) -> copy.trails.put(id, trail.capturedAt(beginNs)));
         return copy;
     }

@@ -53,7 +53,7 @@ final class WorkflowHistoryTest {
             .findFirst()
             .orElseThrow();
 
-    private WorkflowHistory history = new WorkflowHistory();
+    private WorkflowHistory history = new WorkflowHistory(false);
     private final JobTrail job = history.plan(PlannedJob.of("job", "job", "a", TWO_CHILDREN));
     private long nowNs;
 
@@ -274,7 +274,7 @@ final class WorkflowHistoryTest {
         end(debounced("second", "a"), Intent.COMPLETE, JOB_STATE_COMPLETED);
         end(debounced("other", "b"), Intent.COMPLETE, JOB_STATE_COMPLETED);
 
-        assertBreaks(() -> supersede(debounced("second", "a"), "other"), "the next of its series is none");
+        assertBreaks(() -> supersede(debounced("second", "a"), "other"), "its successor is none");
     }
 
     @Test
