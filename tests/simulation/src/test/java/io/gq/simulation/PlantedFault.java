@@ -44,7 +44,7 @@ enum PlantedFault {
             "DUPLICATE"),
     BATCH_IS_COUNTED_ONCE(
             "broker",
-            "queues/JobBatchDuty",
+            "queues/JobBatchCensus",
             "first.entrySet().retainAll(byName(candidates, again).entrySet());",
             "",
             "batches",
@@ -65,7 +65,7 @@ enum PlantedFault {
             "return first;",
             "workflows",
             "none",
-            "is missing from|was acknowledged, but|No progress"),
+            "is missing from|was acknowledged, but|rows are inconsistent|No progress"),
     WAITING_JOB_HOLDS_THE_LOG(
             "partition",
             "leader/queue/RecordCopier",

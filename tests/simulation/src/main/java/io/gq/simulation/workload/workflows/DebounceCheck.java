@@ -32,7 +32,9 @@ final class DebounceCheck {
                 JobTrail trail = series.get(index);
                 List<JobTrail> successors = series.subList(index + 1, series.size());
                 checkSuperseded(trail, successors);
-                if (!history.keyLimits) { successors.forEach(successor -> checkOrder(trail, successor)); }
+                if (!history.keyLimits) {
+                    successors.forEach(successor -> checkOrder(trail, successor));
+                }
             }
         }
     }
@@ -50,7 +52,9 @@ final class DebounceCheck {
                 by);
         // A status may skip successors that were superseded themselves.
         String next = successors.stream()
-                .filter(one -> one.last != null && (one.job.id().equals(by) || one.last.getSupersededBy().isEmpty()))
+                .filter(one -> one.last != null
+                        && (one.job.id().equals(by)
+                                || one.last.getSupersededBy().isEmpty()))
                 .map(one -> one.job.id())
                 .findFirst()
                 .orElse("none");

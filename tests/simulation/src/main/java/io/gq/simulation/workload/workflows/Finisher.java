@@ -88,7 +88,7 @@ final class Finisher implements Runnable {
             return;
         }
         // Retention pauses while a broker distrusts its clock.
-        if ( !stage.clockHasJumped()) {
+        if (!stage.clockHasJumped()) {
             queue.readStartOffset(router, queue.partitionOf(trail.job));
             if (!queue.isTrimmed(job.getPartition(), job.getOffset())) {
                 return;

@@ -77,8 +77,6 @@ final class WorkflowClient {
         }
     }
 
-    
-
     private Program program(Role role) {
         return new Program(role, random.nextInt(1 << 30));
     }

@@ -33,13 +33,13 @@ public final class WorkflowWorkload implements Workload {
 
     private final Stage stage;
     private final RandomGenerator random;
-private final boolean byKey;
+    private final boolean byKey;
     private final List<WorkflowQueue> queues = new ArrayList<>();
 
     public WorkflowWorkload(Stage stage) {
         this.stage = stage;
         this.random = stage.random();
-this.byKey = Draw.oneIn(random, 5);
+        this.byKey = Draw.oneIn(random, 5);
     }
 
     @Override
@@ -49,15 +49,16 @@ this.byKey = Draw.oneIn(random, 5);
         config.put("retention_ms", Integer.toString(Draw.between(random, 1_000, 5_000)));
         Topic topic = Topic.create(router, NAME, Draw.between(random, 1, 3), config);
         Topic deadLetters = Topic.create(router, NAME + "-dead", 1, Map.of());
-        
-QueueSetup.create(
+
+        QueueSetup.create(
                 router,
                 CreateQueueRequest.newBuilder()
                         .setName(NAME)
                         .setTopic(NAME)
                         .setDeadLetterTopic(deadLetters.name())
                         .setJobs(true)
-                        .setByKey(byKey).setPriorities(!byKey && random.nextBoolean())
+                        .setByKey(byKey)
+                        .setPriorities(!byKey && random.nextBoolean())
                         .setLeaseMs(WorkflowWorker.LEASE.toMillis())
                         .setAttemptsMax(1_000)
                         .setRetryFirstMs(100)
@@ -96,7 +97,9 @@ QueueSetup.create(
         repeat(queue, "signaller", Duration.ofSeconds(3), WorkflowClient::signal);
         repeat(queue, "racer", Duration.ofSeconds(3), WorkflowClient::raceTimeout);
         repeat(queue, "manager", Duration.ofSeconds(2), WorkflowClient::manage);
-if (!byKey) { repeat(queue, "administrator", Duration.ofSeconds(20), WorkflowClient::alter); }
+        if (!byKey) {
+            repeat(queue, "administrator", Duration.ofSeconds(20), WorkflowClient::alter);
+        }
     }
 
     private void repeat(WorkflowQueue queue, String role, Duration interval, Consumer<WorkflowClient> step) {
