@@ -124,8 +124,12 @@ final class NodeUtilization {
         for (HostedPartition replica : state.hosted().all()) {
             report.putReplicaBytes(replica.id().toString(), replica.view().bytes());
             TierStatus tiers = replica.view().tierStatus();
-            if (tiers.remoteBytes() > 0) {
-                report.putTotalBytes(replica.id().toString(), tiers.totalBytes());
+            long workflowBytes = replica.workflowBytes();
+            if (tiers.remoteBytes() > 0 || workflowBytes > 0) {
+                long recordBytes = tiers.remoteBytes() > 0
+                        ? tiers.totalBytes()
+                        : replica.view().bytes();
+                report.putTotalBytes(replica.id().toString(), recordBytes + workflowBytes);
             }
         }
         return report.build();

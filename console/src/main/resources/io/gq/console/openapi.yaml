@@ -601,7 +601,7 @@ paths:
       summary: Get the rates and backlog of the last 15 minutes
       description: >-
         Records arrive when they become ready, and leave when they are acknowledged or dead. The backlog is those that are ready,
-        leased or retrying.
+        leased or retrying, except jobs that wait for a step.
       responses:
         "200":
           description: OK
@@ -2670,7 +2670,7 @@ components:
       properties:
         ready: {type: integer, format: int64}
         leased: {type: integer, format: int64}
-        retrying: {type: integer, format: int64}
+        retrying: {type: integer, format: int64, description: "In backoff, debounced, or waiting for a step."}
         delayed: {type: integer, format: int64}
         dead: {type: integer, format: int64}
         cancelled: {type: integer, format: int64}

@@ -203,6 +203,11 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         return machine.transactions();
     }
 
+    /** What the partition's queues store for workflows beside its log. */
+    public long workflowBytes() {
+        return machine.queues().workflowBytes();
+    }
+
     /** Changes whenever a job starts to wait for its children. Takes no lock. */
     public long fanOutVersion() {
         return machine.queues().fanOutVersion();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LetterRecovery {
 
-    static final Duration DETACHED_MAX = Duration.ofDays(30);
+    static final Duration DETACHED_MAX = DetachedLetter.KEPT;
 
     private record Candidate(LetterId detached, int contentHash) {}
 

@@ -29,7 +29,7 @@ final class QueueFlows {
         long dead = depth.buried() + depth.dying();
         long ended = depth.acknowledged() + dead;
         return new FlowHistory.Counts(
-                ended + depth.ready() + depth.leased() + depth.waiting(),
+                ended + depth.pending() + depth.leased(),
                 ended,
                 leader.work().plus(new QueueWork((double) dead, 0, 0, 0, 0)));
     }

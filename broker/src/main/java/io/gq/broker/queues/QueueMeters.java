@@ -49,8 +49,12 @@ public final class QueueMeters implements QueueMetrics {
                 });
         metrics.gauges(
                 "gq_queue_depth_pending",
-                "Records that are ready or in retry backoff in a partition that this broker leads",
-                () -> each(depths.get(), depth -> depth.ready() + depth.waiting()));
+                "Records that are ready, debounced or in retry backoff in a partition that this broker leads",
+                () -> each(depths.get(), QueueDepth::pending));
+        metrics.gauges(
+                "gq_queue_depth_parked",
+                "Jobs that wait for a sleep, a signal or their children in a partition that this broker leads",
+                () -> each(depths.get(), QueueDepth::parked));
         metrics.gauges(
                 "gq_queue_depth_in_flight",
                 "Leased records in a partition that this broker leads",

@@ -57,14 +57,15 @@ class BrokerMetricsTest {
     @Test
     void shouldShowHowFullQueuesAreAndHowOld() {
         try (BrokerMetrics metrics = new BrokerMetrics("", 1)) {
-            QueueDepth depth = new QueueDepth(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, Duration.ofMillis(1_500));
+            QueueDepth depth = new QueueDepth(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, Duration.ofMillis(1_500), false, 1);
             QueueMeters.register(metrics, () -> Map.of("bills", Map.of(0, depth, 3, depth)));
 
             assertThat(metrics.scrape())
                     .contains("gq_queue_records{node=\"1\",queue=\"bills\",state=\"waiting\"} 6.0")
                     .contains("gq_queue_records{node=\"1\",queue=\"bills\",state=\"dead\"} 10.0")
                     .contains("gq_queue_records{node=\"1\",queue=\"bills\",state=\"dead_letters\"} 12.0")
-                    .contains("gq_queue_depth_pending{node=\"1\",partition=\"3\",queue=\"bills\"} 4.0")
+                    .contains("gq_queue_depth_pending{node=\"1\",partition=\"3\",queue=\"bills\"} 3.0")
+                    .contains("gq_queue_depth_parked{node=\"1\",partition=\"3\",queue=\"bills\"} 1.0")
                     .contains("gq_queue_depth_in_flight{node=\"1\",partition=\"0\",queue=\"bills\"} 2.0")
                     .contains("gq_queue_oldest_seconds{node=\"1\",queue=\"bills\"} 1.5");
         }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Show a queue's settings and record counts.",
-            "WAITING records are in retry backoff, and DELAYED records are not yet due. DONE counts acknowledgements since the queue was created. OLDEST is the age of the oldest unacknowledged record. A queue with a time range also shows its progress."
+            "WAITING records are in retry backoff, are debounced or wait for a step, and DELAYED records are not yet due. DONE counts acknowledgements since the queue was created. OLDEST is the age of the oldest unacknowledged record. A queue with a time range also shows its progress."
         })
 @CommandHelp(
         subject = Subject.QUEUES,

@@ -8,7 +8,7 @@ import java.util.Collection;
  *
  * @param ready waiting for a worker
  * @param leased held by workers, including prefetched records
- * @param waiting in retry backoff
+ * @param waiting in retry backoff, debounced, or waiting for a step
  * @param dead dead, but not yet copied to the dead-letter topic; {@code deadLetters} is the total
  * @param acknowledged acknowledged since the queue was created
  * @param buried copied to the dead-letter topic since the queue was created

@@ -86,8 +86,10 @@ class DebouncingTest {
         assertThat(lease()).hasSize(5);
     }
 
-    @Test
-    void shouldLetASuccessorWaitUntilAStartedJobHasEnded() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 5})
+    void shouldLetASuccessorWaitUntilAStartedJobHasEnded(int keyRunningMax) {
+        direct.serve(DirectJobs.JOBS.withLimits(new QueueLimits(0, Rate.NONE, keyRunningMax, Rate.NONE)));
         trigger("a", 0);
         Leased first = flows.next();
         trigger("b", 0);
@@ -131,12 +133,13 @@ class DebouncingTest {
         assertThat(lease()).containsExactly(0L);
     }
 
-    @Test
-    void shouldRunABusySeriesWhenItsTurnComesInABacklog() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "another type"})
+    void shouldRunABusySeriesWhenItsTurnComesInABacklog(String type) {
         jobs.enqueue(10, i -> job("before" + i));
         int ran = 0;
         for (int i = 0; i < 12; i++) {
-            trigger("t" + i, 0);
+            trigger("t" + i, 0, BrokerHeaders.JOB_TYPE, type);
             jobs.enqueue(job("after" + i));
             jobs.runNext(Settlement.Kind.ACKNOWLEDGE, "");
             ran += jobs.status("t" + i).state() == Job.State.COMPLETED ? 1 : 0;

@@ -18,9 +18,12 @@ import io.gq.core.queue.JobStep;
 import io.gq.core.queue.JobStep.Kind;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
+import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.Settlement;
 import io.gq.core.queue.StepLimits;
+import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Debounce;
 import io.gq.partition.leader.queue.Credit;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.state.queue.OffsetRange;
@@ -118,6 +121,9 @@ class JobStepsTest {
         direct.restart();
 
         assertThat(direct.lease("worker", 1)).isEmpty();
+        assertThat(direct.queue.depth())
+                .extracting(QueueDepth::parked, QueueDepth::pending)
+                .containsExactly(1L, 0L);
         assertThat(jobs.status("a").workflow().awaited())
                 .extracting(JobStep::name, JobStep::untilMs)
                 .containsExactly("nap", untilMs);
@@ -292,6 +298,42 @@ class JobStepsTest {
 
         assertThat(flows.next().steps()).extracting(JobStep::children).containsExactly(new BatchResult(batch, 1, 2, 3));
         assertThat(direct.queue.batches().tally(batch).waiting()).isZero();
+    }
+
+    @Test
+    void shouldRunChildrenThatHaveTheKeyOrSeriesOfTheirParent() {
+        for (boolean byKey : List.of(true, false)) {
+            DirectWorkflows other = new DirectWorkflows();
+            other.direct.serve(DirectJobs.JOBS.withOrder(byKey, false));
+            other.jobs.enqueue(job("parent", "k", Debounce.WAIT, 0));
+            Leased parent = other.next();
+            String batch = other.fanOut(parent, "c");
+            other.jobs.enqueue(
+                    job("later", "k", Debounce.WAIT, 0),
+                    job("child", "k", BatchHeaders.MEMBER, batch, Debounce.WAIT, 0));
+            other.release(parent);
+
+            assertThat(DirectQueue.offsets(other.direct.lease("worker", 3))).containsExactly(2L);
+            assertThat(other.jobs.states("later")).containsExactly(Job.State.PENDING);
+        }
+    }
+
+    @Test
+    void shouldKeepTheStepsOfADeadJobWhileItsLetterCanBeRestored() {
+        Leased job = flows.start("a");
+        flows.step(job, "s", "v");
+        jobs.settle(Settlement.Kind.REJECT, job, "broken");
+        jobs.copyLetters();
+        direct.queue.letters().detach(List.of(DirectQueue.letter(0))).join();
+        jobs.pass(Duration.ofDays(29));
+
+        direct.queue
+                .letters()
+                .attach(List.of(DirectQueue.letter(0)), DirectQueue.letter(0).topic())
+                .join();
+        direct.queue.letters().redrive(DirectJobs.redriven(0, "a")).join();
+
+        assertThat(summary(flows.next().steps())).containsExactly("s=v");
     }
 
     @Test

@@ -140,6 +140,7 @@ class WaitingJobRetentionTest {
 
         assertThat(flows.trim()).isEqualTo(2);
         assertThat(direct.group.log).allMatch(entry -> entry.command().remaining() <= DirectQueue.RAFT_TAKES);
+        assertThat(direct.group.machine.queues().workflowBytes()).isBetween(900_000L, 901_000L);
         jobs.pass(WEEK);
         assertThat(payloadOf(flows.next())).isEqualTo(ByteBuffer.wrap(payload));
     }

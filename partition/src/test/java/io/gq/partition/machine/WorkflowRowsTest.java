@@ -63,6 +63,8 @@ class WorkflowRowsTest {
                     .join();
             flows.jobs.pass(DirectJobs.WINDOW.plusHours(1));
             assertThat(flows.rows()).isEmpty();
+            assertThat(flows.direct.queue.depth().parked()).isZero();
+            assertThat(flows.direct.group.machine.queues().workflowBytes()).isZero();
         });
     }
 

@@ -194,7 +194,7 @@ class WorkflowBenchmark {
         FixtureBroker broker = cluster.node(1);
         double heapBytes = (double) broker.liveBytes();
         double tableBytes = Stream.of("cache", "changes")
-                .mapToDouble(use -> broker.metric("gq_table_memory_bytes{use=\"" + use + "\"}")
+                .mapToDouble(use -> broker.metric("gq_table_memory_bytes{node=\"1\",use=\"" + use + "\"}")
                         .orElseThrow())
                 .sum();
         print(

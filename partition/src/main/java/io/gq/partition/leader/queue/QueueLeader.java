@@ -461,7 +461,8 @@ public final class QueueLeader implements QueueReader {
                             head.acknowledged(),
                             head.buried(),
                             queue.isFinished() ? Duration.ZERO : age,
-                            queue.isFinished());
+                            queue.isFinished(),
+                            head.parked());
                 })
                 .orElse(new QueueDepth(partition, 0, 0, 0, 0, 0, 0, 0, 0, 0, Duration.ZERO));
     }

@@ -34,7 +34,7 @@ public final class Debouncing {
                     superseded.in(State.CANCELLED, job.enqueuedMs()),
                     new Attempt(job.enqueuedMs(), "", SUPERSEDED_BY + mark.id()));
             entered = new SeriesRows.Unstarted(offset, earlier.firstOffset(), earlier.firstMs());
-            if (isOvertaken(queue, job, earlier.firstOffset())) {
+            if (superseded.mark().priority() > mark.priority() || isOvertaken(queue, job, earlier.firstOffset())) {
                 mark = mark.withPriority(Math.min(BrokerHeaders.PRIORITY_MAX, mark.priority() + 1));
             }
         }
@@ -47,6 +47,15 @@ public final class Debouncing {
     private static boolean isOvertaken(QueueState queue, Delivery job, long firstOffset) {
         Category.Head next =
                 queue.transitions.ready().first(Category.of(job), job.mark().priority());
-        return next != null && next.offset() > firstOffset;
+        if (next != null) {
+            return next.offset() > firstOffset;
+        }
+        // Any backlog is of other types. Its oldest jobs may match no worker, in which case only the leases show how
+        // far the queue is.
+        return queue.head.topPriority() >= 0
+                && (queue.leases.firstOffset(firstOffset) != Long.MAX_VALUE
+                        || queue.deliveries
+                                .scan(List.of(State.READY), 0, firstOffset, 1)
+                                .isEmpty());
     }
 }

@@ -80,9 +80,16 @@ public record Mark(
         for (RecordHeader header : record.headers()) {
             type = header.key().equals(BrokerHeaders.JOB_TYPE) ? header.value() : type;
         }
-        Series series = headers.id().isPresent() ? Series.of(record, type) : null;
+        String batch = headers.id().isPresent() ? BatchHeaders.member(record.headers()) : "";
+        // Children wait only for their siblings. Behind their parent, which waits for them, they would never start.
+        String siblings = ChildBatches.isName(batch) ? batch : "";
+        Series series = headers.id().isPresent() ? Series.of(record, type, siblings) : null;
+        long key = series == null ? NO_KEY : series.key();
+        if (layout.byKey() || layout.keys().any()) {
+            key = hash(record.key(), layout.keys().any() ? "" : siblings);
+        }
         return new Mark(
-                layout.byKey() || layout.keys().any() ? hash(record.key()) : series == null ? NO_KEY : series.key(),
+                key,
                 layout.keys().any(),
                 layout.priorities() ? headers.priority() : 0,
                 headers.tags(),
@@ -93,7 +100,7 @@ public record Mark(
                         || headers.attemptsMax().isPresent()
                         || !headers.retryMs().isEmpty(),
                 headers.id().isPresent(),
-                headers.id().isPresent() ? BatchHeaders.member(record.headers()) : "",
+                batch,
                 series);
     }
 
@@ -151,13 +158,16 @@ public record Mark(
     }
 
     /** FNV-1a. The result is stored, so the function must never change. */
-    private static long hash(@Nullable ByteBuffer key) {
+    private static long hash(@Nullable ByteBuffer key, String suffix) {
         if (key == null) {
             return NO_KEY;
         }
         long hash = FNV_BASIS;
         for (int i = key.position(); i < key.limit(); i++) {
             hash = (hash ^ (key.get(i) & 0xff)) * FNV_PRIME;
+        }
+        for (int i = 0; i < suffix.length(); i++) {
+            hash = (hash ^ suffix.charAt(i)) * FNV_PRIME;
         }
         return hash == NO_KEY ? 1 : hash;
     }
@@ -166,8 +176,12 @@ public record Mark(
         return !id.isEmpty();
     }
 
-    boolean hasOrderedKey() {
-        return key != NO_KEY && !limited;
+    /** The key whose records run one at a time and in order, or {@link #NO_KEY}. A series does so even if its key has limits. */
+    long orderKey() {
+        if (limited) {
+            return series == null ? NO_KEY : series.key();
+        }
+        return key;
     }
 
     public boolean hasLimitedKey() {

@@ -191,7 +191,11 @@ final class Outcomes {
         if (row != null) {
             forgetDetached(letter);
             rows.insert(detachedKey(letter), new DetachedLetter(letter, new Decoder(row).i64(), entryMs).encode());
-            var unused = resolve(letter, (offset, job) -> keep(offset, job, job.withLetter(null)));
+            var unused = resolve(letter, (offset, job) -> {
+                // The steps must still be there if the letter is restored and redriven.
+                long endedMs = job.hasSteps() ? entryMs + DetachedLetter.KEPT.toMillis() : job.timeMs();
+                keep(offset, job, job.in(State.BURIED, endedMs).withLetter(null));
+            });
         }
     }
 

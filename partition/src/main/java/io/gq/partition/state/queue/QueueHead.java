@@ -34,6 +34,8 @@ public final class QueueHead {
     long redriven;
 
     // Stored only if one is not zero; see StepRows and RecordCopies.
+    long parked;
+    long workflowBytes;
     long carried;
     long copiedTo;
     int copyingBytes;
@@ -71,6 +73,11 @@ public final class QueueHead {
     /** The number of redriven records that follow the {@link #backlogEnd}. */
     public long redriven() {
         return redriven;
+    }
+
+    /** The number of WAITING jobs that wait for one of their steps. */
+    public long parked() {
+        return parked;
     }
 
     /** Every open record below this offset has a {@linkplain QueueView#recordCopy copy}. */
@@ -138,12 +145,12 @@ public final class QueueHead {
         layout.encode(out.flag(adopting));
         Arrays.stream(byState).forEach(out::i64);
         Arrays.stream(readyByPriority).forEach(out::i64);
-        boolean workflows = carried != 0 || copiedTo != 0 || copyingBytes != 0;
+        boolean workflows = parked != 0 || workflowBytes != 0 || carried != 0 || copiedTo != 0 || copyingBytes != 0;
         if (hasEnd() || workflows) {
             out.i64(end).i64(redriven);
         }
         if (workflows) {
-            out.i64(carried).i64(copiedTo).i32(copyingBytes);
+            out.i64(parked).i64(workflowBytes).i64(carried).i64(copiedTo).i32(copyingBytes);
         }
         return out.toArray();
     }
@@ -171,6 +178,8 @@ public final class QueueHead {
             head.redriven = in.i64();
         }
         if (in.hasRemaining()) {
+            head.parked = in.i64();
+            head.workflowBytes = in.i64();
             head.carried = in.i64();
             head.copiedTo = in.i64();
             head.copyingBytes = in.i32();

@@ -70,7 +70,7 @@ public final class QueueRowValidator {
                 requireDelivery(
                         key.i64(),
                         State.ACTIVE,
-                        open -> open.mark().hasOrderedKey() && open.mark().key() == ordered);
+                        open -> ordered != Mark.NO_KEY && open.mark().orderKey() == ordered);
             }
             case 'k' -> lane(key.i64(), KeyLanes.Lane.decode(row.value()));
             case 'n' -> laneRecord(row, key.i64(), slot(row, key));
@@ -145,21 +145,21 @@ public final class QueueRowValidator {
         validation.requireOfTable(rows -> deliveries(rows).hasHistory(offset, delivery), "a row for each attempt");
         balance(state + " records", -1);
         workflows().checkJob(offset, delivery);
-        if (mark.hasOrderedKey() && State.ACTIVE.contains(state)) {
-            requireIndexed(QueueKeys.of(keys.ordered, mark.key(), offset));
+        if (mark.orderKey() != Mark.NO_KEY && State.ACTIVE.contains(state)) {
+            requireIndexed(QueueKeys.of(keys.ordered, mark.orderKey(), offset));
         }
         if (state == State.WAITING) {
             requireIndexed(QueueKeys.of(keys.backoffs, delivery.timeMs(), offset));
         } else if (state == State.LEASED) {
             balance("leased records", -1);
             balance("running records by key", mark.hasLimitedKey() ? -weight(mark.key()) : 0);
-        } else if (state == State.READY && mark.hasLimitedKey()) {
-            requireIndexed(QueueKeys.join(QueueKeys.of(keys.laneRecords, mark.key()), Category.slot(offset, delivery)));
         } else if (state == State.READY) {
+            byte[] index = mark.hasLimitedKey() ? QueueKeys.of(keys.laneRecords, mark.key()) : keys.ready;
             validation.requireOfTable(
-                    rows -> isReady(rows, Category.slot(offset, delivery))
-                            == (!mark.hasOrderedKey() || isFirst(rows, QueueKeys.of(keys.ordered, mark.key()), offset)),
-                    "a record in the ready index unless it waits for its key");
+                    rows -> (rows.get(QueueKeys.join(index, Category.slot(offset, delivery))) != null)
+                            == (mark.orderKey() == Mark.NO_KEY
+                                    || isFirst(rows, QueueKeys.of(keys.ordered, mark.orderKey()), offset)),
+                    "a ready record in its index unless it waits for its key");
         }
     }
 

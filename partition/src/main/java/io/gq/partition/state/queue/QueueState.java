@@ -292,8 +292,8 @@ final class QueueState implements QueueView {
         if (job.hasSteps() || (job.mark().series() != null && job.state() == State.WAITING)) {
             return true;
         }
-        Delivery first = job.mark().hasOrderedKey()
-                ? deliveries.get(transitions.firstOf(job.mark().key()), State.ACTIVE)
+        Delivery first = job.mark().orderKey() != Mark.NO_KEY
+                ? deliveries.get(transitions.firstOf(job.mark().orderKey()), State.ACTIVE)
                 : null;
         return first != null && first.hasSteps();
     }

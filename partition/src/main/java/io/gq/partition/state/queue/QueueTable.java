@@ -206,6 +206,15 @@ public final class QueueTable implements FeatureTable {
         }
     }
 
+    /** The size of the values of steps and of the copies of records, which retention does not bound. */
+    public long workflowBytes() {
+        synchronized (partitionRows) {
+            return queues.values().stream()
+                    .mapToLong(queue -> queue.head.workflowBytes)
+                    .sum();
+        }
+    }
+
     /** Changes whenever a job starts to wait for its children. Takes no lock, and is not replicated. */
     public long fanOutVersion() {
         return fanOuts;

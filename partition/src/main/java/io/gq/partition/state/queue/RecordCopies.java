@@ -29,6 +29,7 @@ record RecordCopies(Rows rows, QueueKeys keys, QueueHead head) {
         }
         rows.insert(key(offset, part.position()), bytes);
         head.copyingBytes += bytes.length;
+        head.workflowBytes += bytes.length;
         if (head.copyingBytes >= part.totalBytes()) {
             head.copiedTo = offset + 1;
             head.copyingBytes = 0;
@@ -47,8 +48,7 @@ record RecordCopies(Rows rows, QueueKeys keys, QueueHead head) {
 
     @Nullable
     ByteBuffer get(long offset) {
-        List<Row> parts =
-                offset < head.copiedTo ? rows.scan(QueueKeys.of(keys.copies, offset), Integer.MAX_VALUE) : List.of();
+        List<Row> parts = offset < head.copiedTo ? parts(offset) : List.of();
         if (parts.isEmpty()) {
             return null;
         }
@@ -80,8 +80,22 @@ record RecordCopies(Rows rows, QueueKeys keys, QueueHead head) {
     }
 
     private void delete(long offset) {
-        byte[] prefix = QueueKeys.of(keys.copies, offset);
-        rows.deleteRange(prefix, Rows.after(prefix));
+        for (Row part : parts(offset)) {
+            rows.delete(part.key());
+            head.workflowBytes -= part.value().length;
+        }
+    }
+
+    /** Most copies have one part, which is much cheaper to read by its key than with a scan. */
+    private List<Row> parts(long offset) {
+        byte[] key = key(offset, 0);
+        byte[] first = rows.get(key);
+        if (first == null) {
+            return List.of();
+        }
+        return first.length == RecordBatch.at(ByteBuffer.wrap(first), 0).sizeInBytes()
+                ? List.of(new Row(key, first))
+                : rows.scan(QueueKeys.of(keys.copies, offset), Integer.MAX_VALUE);
     }
 
     private byte[] key(long offset, int position) {

@@ -20,15 +20,19 @@ public record Series(UUID id, Debounce debounce) {
 
     private static final long NO_MAX = -1;
 
-    /** Returns null unless the record is debounced. */
-    static @Nullable Series of(Record record, @Nullable ByteBuffer type) {
+    /**
+     * Returns null unless the record is debounced.
+     *
+     * @param scope separates it from other series with the same key and type
+     */
+    static @Nullable Series of(Record record, @Nullable ByteBuffer type, String scope) {
         ByteBuffer key = record.key();
         Debounce debounce = key == null ? null : Debounce.in(record.headers()).orElse(null);
         if (key == null || debounce == null) {
             return null;
         }
         MessageDigest digest = sha256();
-        digest.update(new Encoder().i32(key.remaining()).toArray());
+        digest.update(new Encoder().text(scope).i32(key.remaining()).toArray());
         digest.update(key.duplicate());
         if (type != null) {
             digest.update(type.duplicate());
@@ -44,7 +48,7 @@ public record Series(UUID id, Debounce debounce) {
         }
     }
 
-    /** Orders the jobs of the series in a queue that has no other use for their key. */
+    /** Orders the jobs of the series. */
     long key() {
         return id.getMostSignificantBits() | 1;
     }

@@ -85,6 +85,8 @@ final class StepRows {
     /** Replaces a step's row, and leaves the summary to the caller. */
     void replace(long steps, @Nullable StoredStep before, StoredStep after) {
         rows.put(key(steps, after.id()), after.encode());
+        head.workflowBytes +=
+                after.value().bytes() - (before == null ? 0 : before.value().bytes());
         BatchResult was = awaitedBatch(before);
         BatchResult batch = awaitedBatch(after);
         if (was != null) {
@@ -115,10 +117,12 @@ final class StepRows {
 
     /** Follows the replacement of the row of a job with steps; null stands for none. */
     void moved(Delivery before, @Nullable Delivery after) {
+        State next = after == null ? null : after.state();
+        if (before.state() == State.WAITING && next != State.WAITING) {
+            unpark(before.steps(), next == State.READY || next == State.LEASED);
+        }
         if (after == null) {
             delete(before.steps());
-        } else if (before.state() == State.WAITING && after.state() != State.WAITING) {
-            unpark(before.steps(), after.state() == State.READY || after.state() == State.LEASED);
         }
     }
 
@@ -132,11 +136,14 @@ final class StepRows {
                 replace(steps, step, step.expired(entryMs));
             }
             put(steps, summary.awaitingNothing());
+            head.parked--;
         }
     }
 
     private void delete(long steps) {
-        if (summary(steps).fanOuts() > 0) {
+        StepSummary summary = summary(steps);
+        head.workflowBytes -= summary.bytes();
+        if (summary.fanOuts() > 0) {
             for (StoredStep step : all(steps)) {
                 BatchResult batch = awaitedBatch(step);
                 if (batch != null) {

@@ -4,7 +4,7 @@ import io.gq.partition.state.queue.Delivery.State;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.Rows;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Moves records between states, and keeps the ready index, the backoff index, the key order and all other rows of jobs consistent with them. */
@@ -56,7 +56,7 @@ record Transitions(
     boolean mayLease(long offset, Delivery delivery) {
         Mark mark = delivery.mark();
         return delivery.timeMs() <= head.timeMs
-                && (!mark.hasOrderedKey() || firstOf(mark.key()) == offset)
+                && isFirst(offset, mark)
                 && (!mark.hasLimitedKey() || lanes.mayStart(mark.key()));
     }
 
@@ -87,10 +87,8 @@ record Transitions(
             rows.insert(QueueKeys.of(keys.backoffs, delivery.timeMs(), offset), QueueKeys.PRESENT);
         } else if (delivery.state() == State.LEASED && mark.hasLimitedKey()) {
             lanes.started(mark.key());
-        } else if (delivery.state() == State.READY && mark.hasLimitedKey()) {
-            lanes.add(mark.key(), Category.slot(offset, delivery));
-        } else if (delivery.state() == State.READY && (!mark.hasOrderedKey() || firstOf(mark.key()) == offset)) {
-            ready.add(Category.slot(offset, delivery));
+        } else if (delivery.state() == State.READY && isFirst(offset, mark)) {
+            offer(offset, delivery);
         }
     }
 
@@ -100,40 +98,57 @@ record Transitions(
             rows.delete(QueueKeys.of(keys.backoffs, delivery.timeMs(), offset));
         } else if (delivery.state() == State.LEASED && mark.hasLimitedKey()) {
             lanes.stopped(mark.key());
-        } else if (delivery.state() == State.READY && mark.hasLimitedKey()) {
-            lanes.remove(mark.key(), Category.slot(offset, delivery));
-        } else if (delivery.state() == State.READY && (!mark.hasOrderedKey() || firstOf(mark.key()) == offset)) {
+        } else if (delivery.state() == State.READY && isFirst(offset, mark)) {
+            withdraw(offset, delivery);
+        }
+    }
+
+    private boolean isFirst(long offset, Mark mark) {
+        return mark.orderKey() == Mark.NO_KEY || firstOf(mark.orderKey()) == offset;
+    }
+
+    private void offer(long offset, Delivery delivery) {
+        if (delivery.mark().hasLimitedKey()) {
+            lanes.add(delivery.mark().key(), Category.slot(offset, delivery));
+        } else {
+            ready.add(Category.slot(offset, delivery));
+        }
+    }
+
+    private void withdraw(long offset, Delivery delivery) {
+        if (delivery.mark().hasLimitedKey()) {
+            lanes.remove(delivery.mark().key(), Category.slot(offset, delivery));
+        } else {
             ready.remove(Category.slot(offset, delivery));
         }
     }
 
     /** The key whose later records wait for this one. A dead record holds up none. */
     private static long orderedKey(@Nullable Delivery delivery) {
-        boolean blocks = delivery != null
-                && delivery.mark().hasOrderedKey()
-                && (delivery.state() == State.LEASED || State.UNLEASED.contains(delivery.state()));
-        return blocks ? delivery.mark().key() : Mark.NO_KEY;
+        return delivery != null && State.ACTIVE.contains(delivery.state())
+                ? delivery.mark().orderKey()
+                : Mark.NO_KEY;
     }
 
     private void leaveOrder(long key, long offset) {
         if (key != Mark.NO_KEY) {
             rows.delete(QueueKeys.of(keys.ordered, key, offset));
-            ifFirstIsReadyAfter(key, offset, ready::add);
+            ifFirstIsReadyAfter(key, offset, this::offer);
         }
     }
 
     private void joinOrder(long key, long offset) {
         if (key != Mark.NO_KEY) {
-            ifFirstIsReadyAfter(key, offset, ready::remove);
+            ifFirstIsReadyAfter(key, offset, this::withdraw);
             rows.insert(QueueKeys.of(keys.ordered, key, offset), QueueKeys.PRESENT);
         }
     }
 
-    private void ifFirstIsReadyAfter(long key, long offset, Consumer<byte[]> slotAction) {
+    private void ifFirstIsReadyAfter(long key, long offset, BiConsumer<Long, Delivery> action) {
         long first = firstOf(key);
         Delivery delivery = first > offset ? deliveries.get(first, State.READY) : null;
         if (delivery != null) {
-            slotAction.accept(Category.slot(first, delivery));
+            action.accept(first, delivery);
         }
     }
 

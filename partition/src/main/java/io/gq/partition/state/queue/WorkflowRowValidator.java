@@ -25,10 +25,14 @@ record WorkflowRowValidator(
         RowValidation validation, QueueKeys keys, Supplier<QueueHead> head, ObjLongConsumer<String> balance) {
 
     private static final String CARRIED = "redriven jobs with steps";
+    private static final String PARKED = "jobs that wait for a step";
+    private static final String BYTES = "bytes of steps and copies";
     private static final String PARTIAL = "bytes of an unfinished copy";
 
     void checkHead(QueueHead row) {
         validation.require(row.copiedTo >= 0 && row.copiedTo <= row.next, "copies before the backlog");
+        balance.accept(PARKED, row.parked);
+        balance.accept(BYTES, row.workflowBytes);
         balance.accept(CARRIED, row.carried);
         balance.accept(PARTIAL, row.copyingBytes);
     }
@@ -68,6 +72,8 @@ record WorkflowRowValidator(
 
     private void summary(long steps, StepSummary summary) {
         validation.require(summary.isWithinLimits(), "steps within the limits of a job");
+        balance.accept(BYTES, -summary.bytes());
+        balance.accept(PARKED, summary.parkedFor() == null ? 0 : -1);
         validation.requireOfTable(rows -> owns(rows, steps, summary), "a job that the steps belong to");
         validation.requireOfTable(
                 rows -> {
@@ -119,6 +125,7 @@ record WorkflowRowValidator(
 
     private void copy(long offset, int position, int bytes) {
         validation.require(position > 0 || bytes >= RecordBatch.HEADER_BYTES, "the header of a batch");
+        balance.accept(BYTES, -bytes);
         validation.requireOfTable(
                 rows -> {
                     balance.accept(PARTIAL, offset == head.get().copiedTo ? -bytes : 0);

@@ -123,6 +123,7 @@ record Workflows(Transitions transitions, StepRows rows, QueueHead head) {
         StoredStep step = current(before);
         if (step.isWaiting()) {
             rows.put(job.steps(), summary.awaiting(awaited, StepSummary.PARKED));
+            head.parked++;
         } else {
             write(job.steps(), summary, before, step);
         }
@@ -160,6 +161,7 @@ record Workflows(Transitions transitions, StepRows rows, QueueHead head) {
         }
         rows.put(steps, StepRows.counting(summary, before, after));
         if (after.id().equals(summary.parkedFor()) && !after.isWaiting()) {
+            head.parked--;
             Delivery parked = transitions.deliveries().require(summary.offset(), State.WAITING);
             transitions.move(summary.offset(), parked, parked.in(State.READY, head.timeMs));
         }

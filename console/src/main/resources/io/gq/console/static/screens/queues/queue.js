@@ -86,7 +86,7 @@ function backfill({ from_time_ms: from, to_time_ms: to, finished, depth }) {
 
 /** @param {Api['Queue']} queue */
 function queueStats(queue) {
-  const scheduled = `${count(queue.depth.delayed)} delayed, ${count(queue.depth.retrying)} in backoff`;
+  const scheduled = `${count(queue.depth.delayed)} delayed, ${count(queue.depth.retrying)} in backoff or waiting`;
   const numbers = QUEUE_COLUMNS.filter(([, , kind]) => kind === 'number');
   return stats(numbers.map(([title, cell]) => [title, cell(queue), title === 'Scheduled' && scheduled]));
 }
