@@ -32,9 +32,7 @@ final class DebounceCheck {
                 JobTrail trail = series.get(index);
                 List<JobTrail> successors = series.subList(index + 1, series.size());
                 checkSuperseded(trail, successors);
-                if (!history.keyLimits) {
-                    successors.forEach(successor -> checkOrder(trail, successor));
-                }
+                successors.forEach(successor -> checkOrder(trail, successor));
             }
         }
     }

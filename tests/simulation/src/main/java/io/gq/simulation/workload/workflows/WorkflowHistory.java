@@ -21,7 +21,7 @@ final class WorkflowHistory {
     private final Map<String, JobTrail> trails = new LinkedHashMap<>();
     private final int generation;
 
-    /** Whether the queue may have limits per key, which decide instead of a series' order when its next job starts. */
+    /** Whether the queue may have limits per key, also after a restore. */
     final boolean keyLimits;
 
     WorkflowHistory(boolean keyLimits) {
