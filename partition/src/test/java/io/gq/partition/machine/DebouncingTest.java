@@ -57,9 +57,13 @@ class DebouncingTest {
 
         assertThat(lease()).isEmpty();
         jobs.pass(Duration.ofMillis(1));
-        assertThat(lease()).containsExactly(2L);
+        List<Leased> leased = direct.lease("worker", 3);
+        assertThat(DirectQueue.offsets(leased)).containsExactly(2L);
+        direct.acknowledge(leased);
         assertThat(jobs.status("a").history().get(0).text()).isEqualTo("superseded by b");
         assertThat(jobs.status("a").workflow().supersededBy()).isEqualTo("c");
+        jobs.pass(DirectJobs.WINDOW.plusHours(1));
+        jobs.pass(Duration.ofHours(1));
         assertThat(flows.rows()).isEmpty();
     }
 
@@ -163,14 +167,29 @@ class DebouncingTest {
     }
 
     @Test
-    void shouldNameASuccessorFarAheadInALongSeries() {
+    void shouldNameTheNewestSuccessorOfEachBurst() {
         jobs.enqueue(2_500, i -> job("j" + i, "key", Debounce.WAIT, 1_000));
         direct.queue.tick();
         jobs.pass(Duration.ofSeconds(1));
 
         assertThat(lease()).containsExactly(2_499L);
-        assertThat(jobs.status("j0").workflow().supersededBy()).isEqualTo("j1001");
-        assertThat(jobs.status("j2000").workflow().supersededBy()).isEqualTo("j2499");
+        trigger("next", 0);
+        trigger("last", 0);
+        assertThat(jobs.status("j0").workflow().supersededBy()).isEqualTo("j2499");
+        assertThat(jobs.status("j2498").workflow().supersededBy()).isEqualTo("j2499");
+        assertThat(jobs.status("next").workflow().supersededBy()).isEqualTo("last");
+    }
+
+    @Test
+    void shouldFindASuccessorByTheShortenedKeyOfAStatus() {
+        String key = "k".repeat(300);
+        jobs.enqueue(job("a", key, Debounce.WAIT, 0), job("b", key, Debounce.WAIT, 0));
+        direct.queue.tick();
+        Job first = jobs.status("a");
+
+        assertThat(direct.queue.jobs().find(first.workflow().supersededBy(), first.key(), false))
+                .extracting(Job::id)
+                .containsExactly("b");
     }
 
     @Test

@@ -25,7 +25,7 @@ final class DirectWorkflows {
     static final Duration WEEK = Duration.ofDays(7);
 
     /** The tables of steps, copies and series in {@code QueueKeys}. */
-    private static final String TABLES = "jpmhcy";
+    private static final String TABLES = "jpmhcyz";
 
     final DirectJobs jobs = new DirectJobs(Feature.LEVEL_KNOWN);
     final DirectQueue direct = jobs.direct;

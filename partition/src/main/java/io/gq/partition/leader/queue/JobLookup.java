@@ -23,6 +23,7 @@ import io.gq.partition.state.queue.Delivery.State;
 import io.gq.partition.state.queue.Lease;
 import io.gq.partition.state.queue.Mark;
 import io.gq.partition.state.queue.QueueView;
+import io.gq.partition.state.queue.StepView;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -83,7 +84,14 @@ public final class JobLookup {
 
     /** @param key null for the jobs of every key that have the id, at most 1,000 */
     public List<Job> find(String id, @Nullable String key, boolean payload) {
-        return log.decoding(() -> findById(id, key, payload));
+        List<Job> found = log.decoding(() -> findById(id, key, payload));
+        if (!found.isEmpty() || key == null || !Mark.mayBeShortened(key)) {
+            return found;
+        }
+        // A job's status shows only the start of a long key, and either form must find the job.
+        return find(id, null, payload).stream()
+                .filter(job -> job.key().equals(key))
+                .toList();
     }
 
     /** Returns the type of the job with this key and id, unless it is the given one. */
@@ -100,12 +108,8 @@ public final class JobLookup {
      * @throws BrokerException if there is no such job, or it cannot take the signal
      */
     public OptionalLong signalTarget(JobSignal signal) {
-        // A job's status shows only the start of a long key, and either form must find the job.
         Job job = find(signal.id(), signal.key(), false).stream()
                 .findFirst()
-                .or(() -> find(signal.id(), null, false).stream()
-                        .filter(one -> one.key().equals(signal.key()))
-                        .findFirst())
                 .orElseThrow(() -> new BrokerException(
                         ErrorCode.UNKNOWN_RESOURCE, "Job '" + Mark.shortened(signal.id()) + "' does not exist."));
         return queue.read(view -> SignalCheck.isNew(view, job, signal, wallMs - nowMs))
@@ -156,12 +160,11 @@ public final class JobLookup {
                             view.inBacklog(offset) ? Job.State.PENDING : inWindow ? view.level2Outcome(offset) : null;
                     return state == null
                             ? null
-                            : Found.withoutRow(offset, state)
-                                    .with(WorkflowLookup.of(view, offset, null, List.of(), payload, wallMs - nowMs));
+                            : Found.withoutRow(offset, state).with(workflow(view, offset, null, List.of(), payload));
                 })
                 .orElse(null);
         if (found != null && found.delivery().mark().isJob()) {
-            return payload ? job(withNewestSuccessor(found), log.record(offset), 0, true) : job(found, null, 0, false);
+            return job(found, payload ? log.record(offset) : null, 0, payload);
         }
         // A waiting record is always local, although the batch that it arrived in may be evicted.
         Record record = found == null || offset < machine.localStartOffset() ? null : log.record(offset);
@@ -177,16 +180,6 @@ public final class JobLookup {
             return cancelledAtLevel2(offset, payload);
         }
         return isSkipped(offset) ? null : job(found, record, 0, payload);
-    }
-
-    private Found withNewestSuccessor(Found found) {
-        String key = found.delivery().mark().keyText();
-        return found.with(WorkflowLookup.withNewestSuccessor(
-                found.workflow(),
-                id -> findById(id, key, false).stream()
-                        .map(job -> job.workflow().supersededBy())
-                        .findFirst()
-                        .orElse("")));
     }
 
     /** Level 2 keeps no row for a job that was cancelled during its delay. */
@@ -357,7 +350,17 @@ public final class JobLookup {
                 delivery,
                 view.lease(offset),
                 history,
-                WorkflowLookup.of(view, offset, delivery, history, withSteps, wallMs - nowMs));
+                workflow(view, offset, delivery, history, withSteps));
+    }
+
+    /** @param row null if the job is still in the backlog */
+    private Workflow workflow(
+            QueueView view, long offset, @Nullable Delivery row, List<Attempt> history, boolean withSteps) {
+        StepView steps = view.steps(offset, row);
+        return new Workflow(
+                withSteps ? steps.all(wallMs - nowMs) : List.of(),
+                row != null && row.state() == State.WAITING ? steps.awaited(wallMs - nowMs) : null,
+                row == null ? "" : view.successor(offset, row, history));
     }
 
     private @Nullable Job scheduled(DelayedRecords.Delayed waiting, boolean payload) {

@@ -6,18 +6,21 @@ import io.gq.partition.state.queue.Delivery.State;
 import java.util.List;
 
 /** Enters debounced jobs, each of which takes the place of the unstarted job of its series. */
-public final class Debouncing {
+final class Debouncing {
 
     private static final String SUPERSEDED_BY = "superseded by ";
 
     private Debouncing() {}
 
-    /** Returns the id of the job that took the place of this one, or the empty string. */
-    public static String successor(Delivery job, List<Attempt> history) {
+    /** As {@link QueueView#successor}. */
+    static String successor(QueueState queue, long offset, Delivery job, List<Attempt> history) {
+        Series series = job.mark().series();
         String cause = history.isEmpty() ? "" : history.get(history.size() - 1).text();
-        return job.state() == State.CANCELLED && cause.startsWith(SUPERSEDED_BY)
-                ? cause.substring(SUPERSEDED_BY.length())
-                : "";
+        if (series == null || job.state() != State.CANCELLED || !cause.startsWith(SUPERSEDED_BY)) {
+            return "";
+        }
+        String newest = queue.transitions.series().newestSuccessor(series.id(), offset);
+        return newest != null ? newest : cause.substring(SUPERSEDED_BY.length());
     }
 
     static void enter(QueueState queue, long offset, Delivery job, Series series) {
@@ -33,6 +36,7 @@ public final class Debouncing {
                     superseded,
                     superseded.in(State.CANCELLED, job.enqueuedMs()),
                     new Attempt(job.enqueuedMs(), "", SUPERSEDED_BY + mark.id()));
+            transitions.series().superseded(series.id(), earlier, mark.id());
             entered = new SeriesRows.Unstarted(offset, earlier.firstOffset(), earlier.firstMs());
             if (superseded.mark().priority() > mark.priority() || isOvertaken(queue, job, earlier.firstOffset())) {
                 mark = mark.withPriority(Math.min(BrokerHeaders.PRIORITY_MAX, mark.priority() + 1));

@@ -148,6 +148,11 @@ public record Mark(
         return text.substring(0, Character.isLowSurrogate(text.charAt(TEXT_MAX)) ? TEXT_MAX - 1 : TEXT_MAX);
     }
 
+    /** Whether {@link #shortened} may have returned this text for a longer one. */
+    public static boolean mayBeShortened(String text) {
+        return text.length() == TEXT_MAX || text.length() == TEXT_MAX - 1;
+    }
+
     private static String text(@Nullable ByteBuffer bytes) {
         if (bytes == null) {
             return "";

@@ -34,6 +34,7 @@ import java.util.Arrays;
  *     h batch text                     a step that waits for its children: steps i64, name text
  *     c offset i64, position i32       a part of a job's record; see {@link RecordCopies}
  *     y series u128                    the debounced job that has not started; see {@link SeriesRows}
+ *     z series u128, offset i64        the last job that a series has superseded: firstOffset i64, the id of its successor
  * </pre>
  */
 final class QueueKeys {
@@ -65,6 +66,7 @@ final class QueueKeys {
     final byte[] parents;
     final byte[] copies;
     final byte[] series;
+    final byte[] successors;
 
     QueueKeys(int number) {
         all = RowPrefix.QUEUE_ROWS.encoder().i32(number).toArray();
@@ -89,6 +91,7 @@ final class QueueKeys {
         parents = table('h');
         copies = table('c');
         series = table('y');
+        successors = table('z');
     }
 
     private byte[] table(char letter) {

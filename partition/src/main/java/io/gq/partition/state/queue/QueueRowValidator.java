@@ -95,7 +95,7 @@ public final class QueueRowValidator {
             }
             case 'g' -> JobBatchCounters.check(key.text(), row.value());
             case 'u' -> DetachedLetter.decode(key.letter(), row.value());
-            case 'j', 'p', 'm', 'h', 'c', 'y' -> workflows().check(table, key, row.value());
+            case 'j', 'p', 'm', 'h', 'c', 'y', 'z' -> workflows().check(table, key, row.value());
             default -> {
                 return; // nothing reads it
             }

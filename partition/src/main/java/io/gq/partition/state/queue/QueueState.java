@@ -283,6 +283,11 @@ final class QueueState implements QueueView {
     }
 
     @Override
+    public String successor(long offset, Delivery job, List<Attempt> history) {
+        return Debouncing.successor(this, offset, job, history);
+    }
+
+    @Override
     public List<String> awaitedBatches(String after, int max) {
         return transitions.steps().awaitedBatches(after, max);
     }

@@ -121,6 +121,9 @@ public interface QueueView {
     /** @param job the record's row, or null if it is still in the backlog */
     StepView steps(long offset, @Nullable Delivery job);
 
+    /** Returns the id of the newest job that has taken the place of a debounced one, or the empty string. */
+    String successor(long offset, Delivery job, List<Attempt> history);
+
     /** Returns the batches of children that steps wait for: those that follow one, or the first for the empty name. */
     List<String> awaitedBatches(String after, int max);
 

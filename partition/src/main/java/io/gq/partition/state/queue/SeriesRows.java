@@ -3,11 +3,15 @@ package io.gq.partition.state.queue;
 import io.gq.partition.state.queue.Delivery.State;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.table.Row;
 import io.gq.partition.table.Rows;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Stores for each debounced series the job that a newer one would supersede. The row ends when that job is leased or ends. */
+/**
+ * Stores for each debounced series the job that a newer one would supersede, until that job is leased or ends. A second row names the job that
+ * runs for all that were superseded. It belongs to the last of them, whose own row is swept last.
+ */
 record SeriesRows(Rows rows, QueueKeys keys) {
 
     /** @param firstMs the log time at which the job at {@code firstOffset} began the series */
@@ -36,9 +40,38 @@ record SeriesRows(Rows rows, QueueKeys keys) {
                         .toArray());
     }
 
+    void superseded(UUID series, Unstarted job, String successorId) {
+        Row earlier = successorRow(series, job.firstOffset());
+        if (earlier != null) {
+            rows.delete(earlier.key());
+        }
+        rows.insert(
+                successorKey(series, job.offset()),
+                new Encoder().i64(job.firstOffset()).text(successorId).toArray());
+    }
+
+    /** Returns the id of the newest job that has taken the place of a superseded one, or null if that is no longer known. */
+    @Nullable
+    String newestSuccessor(UUID series, long offset) {
+        Row row = successorRow(series, offset);
+        return row == null ? null : new Decoder(row.value(), Long.BYTES).text();
+    }
+
+    private @Nullable Row successorRow(UUID series, long offset) {
+        Row row = rows.first(successorKey(series, offset), successorKey(series, Long.MAX_VALUE));
+        return row != null && new Decoder(row.value()).i64() <= offset ? row : null;
+    }
+
+    private byte[] successorKey(UUID series, long offset) {
+        return new Encoder(keys.successors).uuid(series).i64(offset).toArray();
+    }
+
     /** Follows the replacement of a record's row; null stands for none. */
     void moved(long offset, Delivery before, @Nullable Delivery after) {
         Series series = before.mark().series();
+        if (series != null && after == null && rows.get(successorKey(series.id(), offset)) != null) {
+            rows.delete(successorKey(series.id(), offset));
+        }
         if (series == null
                 || !State.UNLEASED.contains(before.state())
                 || (after != null

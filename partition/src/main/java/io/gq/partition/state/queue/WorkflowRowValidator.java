@@ -66,6 +66,7 @@ record WorkflowRowValidator(
             }
             case 'h' -> parent(key.text(), StepRows.Parent.decode(value));
             case 'c' -> copy(key.i64(), key.i32(), value.length);
+            case 'z' -> successor(key.uuid(), key.i64(), new Decoder(value));
             default -> series(key.uuid(), SeriesRows.Unstarted.decode(value));
         }
     }
@@ -136,12 +137,20 @@ record WorkflowRowValidator(
 
     private void series(UUID id, SeriesRows.Unstarted unstarted) {
         validation.requireOfTable(
-                rows -> {
-                    Delivery job = deliveries(rows).get(unstarted.offset(), State.UNLEASED);
-                    Series series = job == null ? null : job.mark().series();
-                    return series != null && series.id().equals(id);
-                },
+                rows -> isOfSeries(deliveries(rows).get(unstarted.offset(), State.UNLEASED), id),
                 "an unstarted job of the series");
+    }
+
+    private void successor(UUID id, long offset, Decoder value) {
+        validation.require(value.i64() <= offset && !value.text().isEmpty(), "the start of a series and an id");
+        validation.requireOfTable(
+                rows -> isOfSeries(deliveries(rows).get(offset, State.CANCELLED), id),
+                "a superseded job of the series");
+    }
+
+    private static boolean isOfSeries(@Nullable Delivery job, UUID id) {
+        Series series = job == null ? null : job.mark().series();
+        return series != null && series.id().equals(id);
     }
 
     private boolean isAt(Rows rows, long steps, long offset) {
