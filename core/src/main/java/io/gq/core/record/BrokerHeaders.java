@@ -139,7 +139,9 @@ public record BrokerHeaders(
                             ATTEMPTS_MAX,
                             RETRY,
                             ID,
-                            TAGS -> true;
+                            TAGS,
+                            Debounce.WAIT,
+                            Debounce.MAX -> true;
                     default -> false;
                 };
     }

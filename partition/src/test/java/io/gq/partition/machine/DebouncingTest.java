@@ -11,7 +11,9 @@ import io.gq.core.queue.Leased;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Compression;
 import io.gq.core.record.Debounce;
+import io.gq.core.record.RecordBatch;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.state.queue.KeyLimits;
@@ -21,6 +23,7 @@ import io.gq.partition.state.queue.QueueCommand;
 import io.gq.partition.state.queue.QueueLayout;
 import io.gq.partition.state.queue.QueueStep;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,6 +203,16 @@ class DebouncingTest {
                 .hasMessageContaining("neither delayed nor recurring");
         assertThatThrownBy(() -> trigger("a", 10, Debounce.MAX, 9)).hasMessageContaining("header gq-debounce-max: '9'");
         assertThatThrownBy(() -> trigger("a", -1)).hasMessageContaining("header gq-debounce: '-1'");
+    }
+
+    @Test
+    void shouldCheckABatchWhoseOnlyOptionIsDebouncing() {
+        ByteBuffer batch =
+                DelayedPartition.batch(Compression.NONE, List.of(DelayedPartition.record("v", Debounce.WAIT, 1)));
+
+        assertThat(RecordBatch.at(batch, 0).asks()).isTrue();
+        assertThatThrownBy(() -> jobs.enqueue(DelayedPartition.record("v", Debounce.WAIT, 1)))
+                .hasMessageContaining("a job with an id and a key");
     }
 
     @Test
