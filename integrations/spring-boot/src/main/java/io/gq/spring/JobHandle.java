@@ -44,20 +44,20 @@ public final class JobHandle {
 
     /** Works like {@link #signal(String, Object)}, with the value {@code true}. */
     public void signal(String name) {
-        signal(name, null);
+        signal(name, true);
     }
 
     /**
      * Sends a signal, which the job keeps until its handler {@linkplain Steps#waitFor waits for it}.
      *
-     * @param value is written as JSON of at most 64 KB; null stands for {@code true}
+     * @param value is written as JSON of at most 64 KB; a handler in Spring cannot distinguish null from a timeout
      * @throws IllegalArgumentException if the value cannot be serialized
      * @throws GqException UNKNOWN_RESOURCE if the queue does not know the job. CONFLICT if the job is delayed or has ended, has the signal
      *     with another value, or its wait has timed out
      */
     public void signal(String name, @Nullable Object value) {
         try {
-            queue.signal(id, key, name, value == null ? StepValue.TRUE : json.writeValue(value));
+            queue.signal(id, key, name, value == null ? new StepValue("null", false) : json.writeValue(value));
         } catch (IOException e) {
             throw new IllegalArgumentException("The signal's value cannot be written as JSON: " + e.getMessage(), e);
         }

@@ -134,6 +134,11 @@ public final class JobTemplate {
         return queues.existing(queue).schedule(name, job.id(name), cron, zone, overlap);
     }
 
+    /** Sends a signal whose value is {@code true} to the job with this id. */
+    public void signal(String id, String name) {
+        job(id).signal(name);
+    }
+
     /** Sends a signal to the job with this id, as {@link JobHandle#signal(String, Object)} does. */
     public void signal(String id, String name, @Nullable Object value) {
         job(id).signal(name, value);

@@ -103,7 +103,7 @@ public final class Steps {
      * Waits without a worker for a {@linkplain JobHandle#signal signal}, which may have arrived earlier.
      *
      * @param type Boolean for a signal without a value. A value that does not fit it fails the job permanently
-     * @return the signal's value, or nothing if the wait has timed out
+     * @return the signal's value, or nothing if the wait has timed out or the value is null
      */
     public <T> Optional<T> waitFor(String signal, Class<T> type, Duration timeout) {
         return job.waitFor(signal, json.<T>codec(type), timeout);

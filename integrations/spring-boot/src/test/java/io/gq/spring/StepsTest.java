@@ -140,6 +140,21 @@ class StepsTest {
     }
 
     @Test
+    void shouldNotTurnASignalOfNullIntoTrue() {
+        application.run(context -> {
+            JobTemplate jobs = context.getBean(JobTemplate.class);
+            JobHandle undecided = jobs.enqueue("confirm", null);
+            JobHandle confirmed = jobs.enqueue("confirm", null);
+
+            undecided.signal("confirmed", null);
+            confirmed.signal("confirmed");
+
+            assertThat(undecided.await(Boolean.class, Duration.ZERO)).isFalse();
+            assertThat(confirmed.await(Boolean.class, Duration.ZERO)).isTrue();
+        });
+    }
+
+    @Test
     void shouldReturnTheResultOfTheJobThatHasSupersededOne() {
         application.run(context -> {
             JobTemplate jobs = context.getBean(JobTemplate.class).queue("depot");
