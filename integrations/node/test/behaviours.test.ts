@@ -20,10 +20,10 @@ interface AttemptRow {
 }
 
 type Operation =
-  | { step: string; bytes?: number }
+  | { step: string; bytes?: number; flaky?: boolean }
   | { fail: number }
   | { count: string }
-  | { sleep: string; ms: number }
+  | { sleep: string; ms: number; later_ms?: number }
   | { wait: string; ms: number; catch?: boolean }
   | { send: string; value: string }
   | { children: string; jobs: string[] };
@@ -54,23 +54,28 @@ function describePayload(payload: unknown): string {
 
 /** Returns a handler that runs the program, and adds the names of the steps whose functions run to the list. */
 function interpreter(queue: Queue, program: Operation[], ran: string[]): (job: WorkflowJob) => Promise<string> {
-  const failed = new Set<number>();
+  const reached = new Set<Operation>();
+  const isFirst = (operation: Operation) => !reached.has(operation) && Boolean(reached.add(operation));
   return async (job) => {
     const outputs: unknown[] = [];
     for (const operation of program) {
       if ('step' in operation) {
-        const { step, bytes } = operation;
-        const value = await job.step(step, () => ran.push(step) && (bytes ? 'x'.repeat(bytes) : RESULTS.return));
+        const { step, bytes, flaky } = operation;
+        const call = () =>
+          job.step(step, () => {
+            ran.push(step);
+            if (flaky && isFirst(operation)) throw FAILURES.fail;
+            return bytes ? 'x'.repeat(bytes) : RESULTS.return;
+          });
+        const value = await (flaky ? call().catch(call) : call());
         if (!bytes) outputs.push(textOf(value));
       } else if ('fail' in operation) {
-        if (failed.has(operation.fail)) continue;
-        failed.add(operation.fail);
-        throw FAILURES.fail;
+        if (isFirst(operation)) throw FAILURES.fail;
       } else if ('count' in operation) {
         await job.setCheckpoint(operation.count, job.checkpoint(operation.count, 0) + 1);
         outputs.push(job.checkpoint(operation.count));
       } else if ('sleep' in operation) {
-        await job.sleep(operation.sleep, operation.ms);
+        await job.sleep(operation.sleep, isFirst(operation) ? operation.ms : (operation.later_ms ?? operation.ms));
       } else if ('wait' in operation) {
         try {
           outputs.push(textOf((await job.waitFor(operation.wait, { timeoutMs: operation.ms })) ?? 'timeout'));

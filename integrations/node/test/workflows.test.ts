@@ -118,6 +118,14 @@ describe('workflows', { concurrency: 4 }, () => {
   }
 
   for (const [kind, create] of QUEUES) {
+    test(`let middleware run the handler inside a step, on ${kind}`, async (t) => {
+      const queue = await create(t);
+      queue
+        .work({ t: (job) => job.step('inner', () => 7) })
+        .use((job, next) => (job as WorkflowJob).step('outer', next));
+      assert.equal(await (await queue.enqueue('t')).result({ timeoutMs: 10_000 }), 7);
+    });
+
     test(`return values as a later run would, on ${kind}`, async (t) => {
       const queue = await create(t);
       const values = [new Date(0), '007', '', null, undefined, 2n ** 60n, Buffer.from('42')];

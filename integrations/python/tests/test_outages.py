@@ -428,6 +428,21 @@ def test_step_fails_its_attempt_if_the_broker_is_too_old(app: gq.App, broker: Br
     assert status.attempts == 2 and "0.5.0 or newer" in status.history[-1].text
 
 
+@pytest.mark.parametrize("rejected", ["/steps", "/enqueue"])
+def test_handler_cannot_skip_children_by_catching_a_failed_request(app: gq.App, broker: Broker, rejected: str) -> None:
+    with proxy(broker, lambda path, _: "unknown-path" if path.endswith(rejected) else None) as url:
+        proxied = gq.App(app.queue, url=url)
+
+        @proxied.handler("t")
+        def handle(_: None, job: gq.Job) -> None:
+            with contextlib.suppress(Exception):
+                job.children("parts", [gq.NewJob("part")])
+
+        with working(proxied):
+            status = app.enqueue("t", max_attempts=2).wait(PATIENCE)
+    assert (status.state, status.attempts) == ("dead", 2)
+
+
 def test_timeout_ends_a_step_that_no_broker_stores(app: gq.App, broker: Broker) -> None:
     stopped = threading.Event()
     with proxy(broker, lambda path, _: "reject" if path.endswith("/steps") else None) as url:

@@ -266,6 +266,44 @@ def test_running_steps_finish_before_the_job_waits(backend: Backend) -> None:
     assert ran == ["charge"]
 
 
+def test_running_steps_finish_before_the_attempt_fails(backend: Backend) -> None:
+    ran = []
+
+    @backend.app.handler("t", max_attempts=1)
+    async def handle(_: None, job: gq.Job) -> None:
+        unwound = asyncio.Event()
+
+        async def charge_and_ship() -> None:
+            await job.step_async("charge", unwound.wait)
+            await job.step_async("ship", lambda: ran.append("ship"))
+
+        try:
+            await asyncio.gather(charge_and_ship(), job.step_async("reserve", lambda: 1 / 0))
+        finally:
+            unwound.set()
+
+    with backend.working():
+        status = handle.enqueue().wait(PATIENCE)
+    assert (status.state, [step.name for step in status.steps], ran) == ("dead", ["charge"], [])
+    assert "ZeroDivisionError" in status.history[-1].text
+
+
+def test_stored_wait_keeps_its_deadline_whatever_time_a_later_run_passes(backend: Backend) -> None:
+    timeouts = [3600, -1, -1]
+
+    @backend.app.handler("t")
+    async def handle(_: None, job: gq.Job) -> list[object]:
+        return [*await asyncio.gather(job.wait_for_async("a", timeouts.pop(0)), job.wait_for_async("b", 3600))]
+
+    job = handle.enqueue()
+    with backend.working():
+        backend.waiting(job, "b")
+        job.signal("b", 2)
+        assert backend.waiting(job, "a").steps[0].state == "waiting"
+        job.signal("a", 1)
+        assert job.result(PATIENCE) == [1, 2]
+
+
 @pytest.mark.parametrize("ending", ["cancelled", "timeout"])
 def test_attempt_that_has_ended_runs_and_stores_no_further_step(app: gq.App, ending: str) -> None:
     ran, returned = list[str](), threading.Event()

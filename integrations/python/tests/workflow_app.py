@@ -42,13 +42,25 @@ def part(how: str) -> str:
 
 def run_step(job: gq.Job, operation: dict[str, Any]) -> str:
     note(job, "ran", operation["step"])
+    if operation.get("flaky"):
+        fail_once(job, operation["step"])
     return "x" * int(operation["bytes"]) if "bytes" in operation else "10115"
 
 
-def fail_once(job: gq.Job, number: int) -> None:
-    if str(number) not in noted(job.headers["journal"], "failures"):
-        note(job, "failures", number)
+def is_first(job: gq.Job, operation: object) -> bool:
+    first = str(operation) not in noted(job.headers["journal"], "reached")
+    note(job, "reached", operation)
+    return first
+
+
+def fail_once(job: gq.Job, operation: object) -> None:
+    if is_first(job, operation):
         raise ValueError("out of stock")
+
+
+def sleep_seconds(job: gq.Job, operation: dict[str, Any]) -> float:
+    later = "later_ms" in operation and not is_first(job, operation["sleep"])
+    return float(operation["later_ms" if later else "ms"]) / 1000
 
 
 @app.handler("program")
@@ -58,14 +70,18 @@ def program(operations: list[dict[str, Any]], job: gq.Job) -> str:
     for operation in operations:
         match operation:
             case {"step": name}:
-                outputs.append(job.step(name, partial(run_step, job, operation)))
+                function = partial(run_step, job, operation)
+                try:
+                    outputs.append(job.step(name, function))
+                except ValueError:
+                    outputs.append(job.step(name, function))
             case {"fail": number}:
                 fail_once(job, number)
             case {"count": name}:
                 job.set_checkpoint(name, job.checkpoint(name, 0) + 1)
                 outputs.append(str(job.checkpoint(name)))
-            case {"sleep": name, "ms": ms}:
-                job.sleep(name, ms / 1000)
+            case {"sleep": name}:
+                job.sleep(name, sleep_seconds(job, operation))
             case {"wait": name, "ms": ms}:
                 try:
                     outputs.append(job.wait_for(name, timeout=ms / 1000, default="timeout"))
@@ -89,14 +105,18 @@ async def program_async(operations: list[dict[str, Any]], job: gq.Job) -> str:
     for operation in operations:
         match operation:
             case {"step": name}:
-                outputs.append(await job.step_async(name, partial(asyncio.to_thread, run_step, job, operation)))
+                function = partial(asyncio.to_thread, run_step, job, operation)
+                try:
+                    outputs.append(await job.step_async(name, function))
+                except ValueError:
+                    outputs.append(await job.step_async(name, function))
             case {"fail": number}:
                 fail_once(job, number)
             case {"count": name}:
                 await job.set_checkpoint_async(name, job.checkpoint(name, 0) + 1)
                 outputs.append(str(job.checkpoint(name)))
-            case {"sleep": name, "ms": ms}:
-                await job.sleep_async(name, ms / 1000)
+            case {"sleep": name}:
+                await job.sleep_async(name, sleep_seconds(job, operation))
             case {"wait": name, "ms": ms}:
                 try:
                     outputs.append(await job.wait_for_async(name, timeout=ms / 1000, default="timeout"))

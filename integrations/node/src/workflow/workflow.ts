@@ -44,19 +44,20 @@ export class Workflow {
 
   /** Runs a handler, or the middleware around it, and returns or throws the outcome once no call is in flight. */
   async run(body: () => unknown): Promise<unknown> {
+    const enclosing = this.#inFlight.size > 0 ? new Set(this.#inFlight) : undefined;
     let result: unknown;
     try {
       result = await body();
     } catch (error) {
       const failedFirst = !this.#halt;
       this.#closed = true; // the other branches of a Promise.all would otherwise continue
-      await this.#finishCalls();
+      await this.#finishCalls(enclosing);
       this.#closed = false;
       // A wait that was still being saved must not hide the failure.
       if (failedFirst && this.#halt instanceof JobWaiting) this.#halt = undefined;
       throw this.#halt ?? error;
     }
-    if (this.#used.size > 0 || this.#inFlight.size > 0) await this.#finishCalls();
+    if (this.#used.size > 0 || this.#inFlight.size > 0) await this.#finishCalls(enclosing);
     if (this.#halt) throw this.#halt;
     return result;
   }
@@ -84,7 +85,13 @@ export class Workflow {
       });
       if (stored) return this.#valueOf(stored);
       const startedAt = performance.now();
-      const result = await run();
+      let result: unknown;
+      try {
+        result = await run();
+      } catch (error) {
+        this.#used.delete(labelOf(id)); // nothing is stored, so the handler may try again
+        throw error;
+      }
       const duration_ms = Math.round(performance.now() - startedAt);
       return this.#valueOf(await this.#save({ ...id, value: this.#encode(id, result), duration_ms }));
     });
@@ -152,9 +159,11 @@ export class Workflow {
 
   #wait(id: StepId, ms: number, checkArguments: () => void): Promise<unknown> {
     return this.#track(async () => {
-      const stored = this.#begin(id, checkArguments);
-      const ended = stored && stored.state !== 'waiting';
-      return this.#valueOf(ended ? stored : await this.#await({ ...id, timeout_ms: Math.ceil(ms) }));
+      const stored = this.#begin(id);
+      if (stored && stored.state !== 'waiting') return this.#valueOf(stored);
+      // A stored wait has its deadline, and a time that the handler derives from a date may be negative by now.
+      if (!stored) this.#check(`The arguments of ${labelOf(id)} are invalid`, checkArguments);
+      return this.#valueOf(await this.#await({ ...id, timeout_ms: stored ? 0 : Math.ceil(ms) }));
     });
   }
 
@@ -213,9 +222,17 @@ export class Workflow {
   };
 
   #track<Value>(call: () => Promise<Value>): Promise<Value> {
-    const running = call();
-    const ended: Promise<unknown> = Promise.allSettled([running]).then(() => this.#inFlight.delete(ended));
+    // The call is registered before it starts, because its function may be the one that runs the handler.
+    let finish = () => {};
+    const ended = new Promise<void>((resolve) => {
+      finish = resolve;
+    });
     this.#inFlight.add(ended);
+    const running = call();
+    void Promise.allSettled([running]).then(() => {
+      this.#inFlight.delete(ended);
+      finish();
+    });
     // The error of a step's own function stays unhandled if the handler ignores it, like that of any other promise.
     const returned: Promise<Value> = running.catch((error) => {
       if (this.#halt || this.#closed) returned.catch(() => {});
@@ -224,8 +241,10 @@ export class Workflow {
     return returned;
   }
 
-  async #finishCalls(): Promise<void> {
-    while (this.#inFlight.size > 0) await Promise.all(this.#inFlight);
+  /** @param enclosing the calls of middleware, which may be waiting for the handler in turn */
+  async #finishCalls(enclosing: Set<Promise<unknown>> | undefined): Promise<void> {
+    const own = () => [...this.#inFlight].filter((call) => !enclosing?.has(call));
+    for (let calls = own(); calls.length > 0; calls = own()) await Promise.all(calls);
     this.#used.clear(); // middleware may run the handler again
   }
 }

@@ -87,6 +87,9 @@ class Execution:
                 result = self._call(0)
             else:
                 result = self._bridge.resolve(self._handler._invoke(self.job))
+        except Exception as error:
+            self._steps.handler_failed(error)
+            raise
         finally:
             if self._steps.halt:
                 run_to_end(self._steps.finish_calls(blocking=True))
@@ -120,6 +123,10 @@ class Execution:
             result = await self._step(depth, self._await)
             # Async middleware that returns next() without awaiting it would otherwise complete a job that has not run.
             return await result if depth < len(self._layers) and asyncio.iscoroutine(result) else result
+        except Exception as error:
+            if depth == 0:  # Otherwise middleware may call the handler again.
+                self._steps.handler_failed(error)
+            raise
         finally:
             self._steps.raise_if_halted()
 

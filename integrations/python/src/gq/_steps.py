@@ -85,7 +85,8 @@ class Steps:
     async def wait(self, kind: StepKind, name: str, timeout: Duration, default: object, *, blocking: bool) -> Any:
         with self._call(kind, name) as stored:
             try:
-                timeout_ms = millis_up_to_a_year("seconds" if kind == "sleep" else "timeout", timeout)
+                # A stored wait has its deadline, and a time that the handler derives from a date may be negative by now.
+                timeout_ms = 0 if stored else millis_up_to_a_year("seconds" if kind == "sleep" else "timeout", timeout)
             except (TypeError, ValueError) as error:
                 raise self._fail(f"The {kind} {name!r} has an invalid time. {error}") from None
             if stored is None or stored["state"] == "waiting":
@@ -115,9 +116,14 @@ class Steps:
         if self.halt:
             raise self.halt
 
+    def handler_failed(self, error: Exception) -> None:
+        """Keeps its other tasks and threads from starting further steps."""
+        if self._calls and not self.halt:
+            self.halt = error
+
     async def finish_calls(self, *, blocking: bool) -> None:
-        """Lets the steps in other tasks and threads finish before the job waits, or they would have to run again."""
-        while isinstance(self.halt, Waiting) and (calls := self._calls.copy()):
+        """Lets the steps in other tasks and threads finish before the attempt ends, or they would have to run again."""
+        while not self._job.cancelled and (calls := self._calls.copy()):
             await _result(calls.pop(), blocking)
 
     def interrupt(self) -> None:
@@ -182,9 +188,7 @@ class Steps:
         self._job.attempt = response["attempt"]
         stored = self.stored[kind, name] = response["step"]
         if stored["state"] == "waiting":
-            if not self.halt or isinstance(self.halt, Waiting):
-                self.halt = Waiting(step(stored))
-            raise self.halt
+            raise self._halt_with(Waiting(step(stored)))
         return self.stored[kind, name]
 
     def _rejection(self, kind: StepKind, name: str, problem: Json) -> BaseException:
@@ -192,7 +196,7 @@ class Steps:
             return asyncio.CancelledError()
         if problem["name"] in _PERMANENT:
             return self._fail(problem["detail"])
-        return GqError(f"The {kind} {name!r} was not stored. {problem['detail']}")
+        return self._halt_with(GqError(f"The {kind} {name!r} was not stored. {problem['detail']}"))
 
     async def _enqueue(self, name: str, batch: str, jobs: list[NewJob], blocking: bool) -> None:
         def members() -> Iterator[NewJob]:
@@ -202,14 +206,21 @@ class Steps:
 
         try:
             await (self._client._delegate if blocking else self._client.aio).enqueue_many(members())
-        except (TypeError, ValueError, BrokerError) as error:
-            if isinstance(error, BrokerError) and error.name not in _PERMANENT:
+        except (TypeError, ValueError, GqError) as error:
+            if isinstance(error, GqError) and not (isinstance(error, BrokerError) and error.name in _PERMANENT):
+                self._halt_with(error)
                 raise
             raise self._fail(f"The children {name!r} cannot be enqueued: {error}") from None
 
     def _raise_if_cancelled(self) -> None:
         if self._job.cancelled or self._job._steps is not self:
             raise asyncio.CancelledError
+
+    def _halt_with(self, reason: BaseException) -> BaseException:
+        """Returns the reason that counts, which is the first failure, or else the latest wait."""
+        if not self.halt or isinstance(self.halt, Waiting):
+            self.halt = reason
+        return self.halt
 
     def _fail(self, cause: str) -> BaseException:
         if not isinstance(self.halt, PermanentError):

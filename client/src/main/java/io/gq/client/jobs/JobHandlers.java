@@ -104,15 +104,22 @@ public final class JobHandlers {
 
     @Nullable
     String call(RunningJob job) throws Exception {
-        return callFrom(0, job);
+        try {
+            return callFrom(0, job);
+        } catch (Throwable e) {
+            job.steps().finishRunning(e);
+            throw e;
+        }
     }
 
     private @Nullable String callFrom(int depth, RunningJob job) throws Exception {
         try {
-            return depth < middleware.size()
-                    ? middleware.get(depth).handle(job, passed -> callFrom(depth + 1, passed))
-                    : Objects.requireNonNull(byType.getOrDefault(job.type(), fallback))
-                            .handle(job);
+            if (depth < middleware.size()) {
+                return middleware.get(depth).handle(job, passed -> callFrom(depth + 1, passed));
+            }
+            job.steps().startRun();
+            return Objects.requireNonNull(byType.getOrDefault(job.type(), fallback))
+                    .handle(job);
         } finally {
             job.steps().throwIfEnded(); // at each depth, so that no middleware sees a wait as a result or an exception
         }

@@ -40,6 +40,10 @@ final class JobSteps {
     // Guarded by this.
     private final Map<Id, JobStep> stored = new HashMap<>();
     private final Set<Id> used = new HashSet<>();
+    /** The steps whose functions are running, or whose values are being stored. */
+    private int running;
+    /** Set once the handler has thrown. */
+    private boolean unwound;
 
     private volatile int attempt;
     private volatile @Nullable AttemptEndedError ended;
@@ -65,14 +69,34 @@ final class JobSteps {
     <T extends @Nullable Object> T step(String name, StepCodec<T> codec, Callable<? extends T> function)
             throws Exception {
         Id id = new Id(Kind.STEP, name);
-        JobStep step = begin(id);
-        if (step == null) {
-            long startedAt = store().nanoTime();
-            T value = function.call();
-            Duration time = Duration.ofNanos(store().nanoTime() - startedAt);
-            step = save(id, encode(id, codec, value), time, false);
+        countRunning(1); // first, so that the call either sees that the handler has thrown or is waited for
+        try {
+            JobStep step = begin(id);
+            return decode(id, codec, step == null ? run(id, codec, function) : step);
+        } finally {
+            countRunning(-1);
         }
-        return decode(id, codec, step);
+    }
+
+    private <T extends @Nullable Object> JobStep run(Id id, StepCodec<T> codec, Callable<? extends T> function)
+            throws Exception {
+        long startedAt = store().nanoTime();
+        T value;
+        try {
+            value = function.call();
+        } catch (Throwable e) {
+            synchronized (this) {
+                used.remove(id); // nothing is stored, so the handler may try again
+            }
+            throw e;
+        }
+        Duration time = Duration.ofNanos(store().nanoTime() - startedAt);
+        return save(id, encode(id, codec, value), time, false);
+    }
+
+    private synchronized void countRunning(int change) {
+        running += change;
+        notifyAll();
     }
 
     <T> Optional<T> checkpoint(String name, StepCodec<T> codec) {
@@ -99,8 +123,9 @@ final class JobSteps {
 
     private JobStep await(Id id, Duration time) {
         JobStep step = begin(id);
-        if (step != null && step.hasEnded()) {
-            return step;
+        if (step != null) {
+            // It has its deadline, and a time that the handler derives from a date may be negative by now.
+            return step.hasEnded() ? step : endedOrWait(save(id, StepValue.NONE, Duration.ZERO, false));
         }
         try {
             StepLimits.checkWait(time);
@@ -154,6 +179,9 @@ final class JobSteps {
             throw reject("A " + id.kind().label() + " has an invalid " + e.getMessage(), null);
         }
         synchronized (this) {
+            if (unwound) {
+                throw attemptEnded();
+            }
             if (id.kind() != Kind.CHECKPOINT && !used.add(id)) {
                 throw reject("The handler uses " + id + " twice. Give each one its own name.", null);
             }
@@ -207,9 +235,12 @@ final class JobSteps {
 
     private void checkHeld() {
         if (closed || lost.getAsBoolean()) {
-            throw end(new AttemptEndedError(
-                    new JobFailedException("The attempt has ended, so it cannot run further steps.")));
+            throw end(attemptEnded());
         }
+    }
+
+    private static AttemptEndedError attemptEnded() {
+        return new AttemptEndedError(new JobFailedException("The attempt has ended, so it cannot run further steps."));
     }
 
     private AttemptEndedError failed(String what, Throwable reason) {
@@ -240,6 +271,26 @@ final class JobSteps {
         AttemptEndedError first = Objects.requireNonNullElse(ended, error);
         ended = first;
         return first;
+    }
+
+    /** Middleware may call the handler again, which then replays its steps. */
+    synchronized void startRun() {
+        used.clear();
+    }
+
+    /** Lets the steps on other threads finish after the handler has thrown, or they would have to run again. An interrupt ends that. */
+    synchronized void finishRunning(Throwable thrown) {
+        unwound = true;
+        if (running == 0 || Causes.chain(thrown).stream().anyMatch(InterruptedException.class::isInstance)) {
+            return;
+        }
+        try {
+            while (running > 0 && !closed) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Overrides whatever a handler has made of an earlier {@link AttemptEndedError}. */

@@ -159,7 +159,7 @@ public final class RunningJob {
      * Runs a function unless the step is stored, and returns the stored value. The function runs at least once, and the first value that is
      * stored is final. It is marked as {@link StepCodec#TEXT} describes.
      *
-     * @throws Exception whatever the function throws; nothing is stored then
+     * @throws Exception whatever the function throws; nothing is stored then, and the step may be called again
      */
     public String step(String name, Callable<String> function) throws Exception {
         return step(name, StepCodec.TEXT, function);

@@ -21,7 +21,7 @@ final class WorkflowProgram {
 
     final List<String> ran = new CopyOnWriteArrayList<>();
     final List<String> events = new CopyOnWriteArrayList<>();
-    private final Set<Integer> failed = ConcurrentHashMap.newKeySet();
+    private final Set<JsonNode> reached = ConcurrentHashMap.newKeySet();
     private final JsonNode operations;
 
     /** The operations in one library's own API. */
@@ -144,10 +144,19 @@ final class WorkflowProgram {
         switch (kind) {
             case "step" -> {
                 boolean large = operation.has("bytes");
-                String value = library.step(name, () -> {
+                Callable<String> function = () -> {
                     ran.add(name);
+                    if (operation.has("flaky") && reached.add(operation)) {
+                        throw new IllegalStateException("out of stock");
+                    }
                     return large ? "x".repeat(operation.get("bytes").asInt()) : "10115";
-                });
+                };
+                String value;
+                try {
+                    value = library.step(name, function);
+                } catch (IllegalStateException e) {
+                    value = library.step(name, function);
+                }
                 return large ? Optional.empty() : Optional.of(value);
             }
             case "count" -> {
@@ -167,11 +176,11 @@ final class WorkflowProgram {
                 return Optional.of(counts.completed() + "/" + counts.dead() + "/" + counts.cancelled());
             }
             case "fail" -> {
-                if (failed.add(operation.get(kind).asInt())) {
+                if (reached.add(operation)) {
                     throw new IllegalStateException("out of stock");
                 }
             }
-            case "sleep" -> library.sleep(name, time);
+            case "sleep" -> library.sleep(name, reached.add(operation) ? time : Duration.ofMillis(operation.path("later_ms").asLong(time.toMillis())));
             case "send" -> library.signal(name, operation.get("value").asText());
             default -> throw new IllegalArgumentException("Unknown operation: " + operation);
         }

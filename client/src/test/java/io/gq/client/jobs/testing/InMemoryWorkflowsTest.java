@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InMemoryWorkflowsTest {
 
@@ -134,6 +137,45 @@ class InMemoryWorkflowsTest {
 
         assertThat(queue.runAll()).extracting(JobEvent::kind).containsExactly(WAITING, COMPLETED);
         assertThat(ran).containsExactly("waiting: true", "waiting: false");
+    }
+
+    @Test
+    void shouldReplayStepsIfMiddlewareCallsTheHandlerAgain() {
+        queue.handlers(JobHandlers.NONE
+                .use((job, next) -> next.handle(job) + next.handle(job))
+                .handle(job -> job.step("charge", () -> ran.add("charge") ? "7" : "")));
+        queue.submit(job("a")).join();
+
+        assertThat(ended("a").result()).isEqualTo("77");
+        assertThat(ran).containsExactly("charge");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldFinishTheStepsOfOtherThreadsBeforeTheJobWaitsOrFails(boolean waits) {
+        submit(job -> {
+            Thread handler = Thread.currentThread();
+            CountDownLatch charging = new CountDownLatch(1);
+            AtomicBoolean unwound = new AtomicBoolean();
+            var unused = CompletableFuture.runAsync(() -> job.step("charge", () -> {
+                charging.countDown();
+                while (!unwound.get() || handler.getState() == Thread.State.RUNNABLE) {
+                    Thread.onSpinWait();
+                }
+            }));
+            charging.await();
+            try {
+                if (waits) {
+                    job.sleep("pause", DAY);
+                }
+                throw new IOException("out of stock");
+            } finally {
+                unwound.set(true);
+            }
+        });
+
+        assertThat(queue.runNext().map(JobEvent::kind)).contains(waits ? WAITING : FAILED);
+        assertThat(status("a").steps()).extracting(JobStep::name).contains("charge");
     }
 
     @Test
