@@ -180,7 +180,12 @@ final class WorkflowProgram {
                     throw new IllegalStateException("out of stock");
                 }
             }
-            case "sleep" -> library.sleep(name, reached.add(operation) ? time : Duration.ofMillis(operation.path("later_ms").asLong(time.toMillis())));
+            case "sleep" ->
+                library.sleep(
+                        name,
+                        reached.add(operation)
+                                ? time
+                                : Duration.ofMillis(operation.path("later_ms").asLong(time.toMillis())));
             case "send" -> library.signal(name, operation.get("value").asText());
             default -> throw new IllegalArgumentException("Unknown operation: " + operation);
         }
