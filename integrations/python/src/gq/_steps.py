@@ -85,7 +85,7 @@ class Steps:
     async def wait(self, kind: StepKind, name: str, timeout: Duration, default: object, *, blocking: bool) -> Any:
         with self._call(kind, name) as stored:
             try:
-                # A stored wait has its deadline, and a time that the handler derives from a date may be negative by now.
+                # A stored wait has its deadline, and a time that is derived from a date may be negative by now.
                 timeout_ms = 0 if stored else millis_up_to_a_year("seconds" if kind == "sleep" else "timeout", timeout)
             except (TypeError, ValueError) as error:
                 raise self._fail(f"The {kind} {name!r} has an invalid time. {error}") from None
