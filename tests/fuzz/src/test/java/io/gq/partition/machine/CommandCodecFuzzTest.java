@@ -143,7 +143,7 @@ public final class CommandCodecFuzzTest {
         List<QueueStep> level4 = List.of(
                 new QueueStep.Enter(
                         OffsetRange.of(3),
-                        List.of(new Mark(8, true, 9, "a", "b", "c", "d", false, true, "e")),
+                        List.of(new Mark(8, true, 9, "a", "b", "c", "d", false, true, "e", null)),
                         KeyLimits.NONE),
                 new QueueStep.ForgetBatch("e", 1));
         var delays = new DelayChanges(
