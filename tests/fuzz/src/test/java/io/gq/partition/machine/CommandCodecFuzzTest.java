@@ -7,8 +7,12 @@ import io.gq.core.QueueId;
 import io.gq.core.TopicId;
 import io.gq.core.half.CheckPolicy;
 import io.gq.core.half.HalfMessageId;
+import io.gq.core.queue.BatchResult;
+import io.gq.core.queue.JobStep;
 import io.gq.core.queue.LetterId;
+import io.gq.core.queue.StepValue;
 import io.gq.core.record.Compression;
+import io.gq.core.record.Debounce;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.route.RouteDefinition;
 import io.gq.core.route.RouteId;
@@ -35,6 +39,7 @@ import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueCommand;
 import io.gq.partition.state.queue.QueueLayout;
 import io.gq.partition.state.queue.QueueStep;
+import io.gq.partition.state.queue.Series;
 import io.gq.partition.state.route.RouteCommand;
 import io.gq.partition.state.route.RouteMark;
 import io.gq.partition.state.route.RouteVersion;
@@ -46,6 +51,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -170,10 +176,25 @@ public final class CommandCodecFuzzTest {
                         9, new DelayChanges(1, List.of(), List.of(withStatus), List.of(), List.of(), List.of(), 0)),
                 "queue-level-4",
                 new PartitionCommand.Queue(9, new QueueCommand(QUEUE, 7, level4), true),
+                "queue-level-5",
+                new PartitionCommand.Queue(9, new QueueCommand(QUEUE, 7, workflowSteps()), true),
                 "queue-level-2",
                 new PartitionCommand.Queue(9, new QueueCommand(QUEUE, 7, level2), false),
                 "queue-level-3",
                 new PartitionCommand.Queue(9, new QueueCommand(QUEUE, 7, everyStep()), true));
+    }
+
+    private static List<QueueStep> workflowSteps() {
+        Series series = new Series(new UUID(1, 2), new Debounce(3, OptionalLong.of(4)));
+        return List.of(
+                new QueueStep.Enter(
+                        OffsetRange.of(3),
+                        List.of(new Mark(8, false, 0, "", "b", "c", "d", false, true, "", series)),
+                        KeyLimits.NONE),
+                new QueueStep.Save(RANGE, 1, JobStep.Kind.CHILDREN, "n", new StepValue("v", true), 2, "b", true),
+                new QueueStep.Signal(RANGE, "n", StepValue.TRUE),
+                new QueueStep.EndChildren(new BatchResult("b", 1, 2, 3)),
+                new QueueStep.CopyRecord(1, 2, 3, 0, ByteBuffer.wrap(new byte[] {4, 5, 6})));
     }
 
     private static List<QueueStep> everyStep() {
