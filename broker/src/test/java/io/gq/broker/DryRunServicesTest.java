@@ -216,9 +216,9 @@ class DryRunServicesTest {
                 softly,
                 HostedPartition.class,
                 replica::readOnly,
-                "bytes checkServing delayed delays evictionHold group hasReached holdOffset holds id knows leaderTerm leadsReady"
+                "bytes checkServing delayed delays evictionHold fanOutVersion group hasReached holdOffset holds id knows leaderTerm leadsReady"
                         + " name prepareExport producers queues readFailure readOnly serving settingsConfirmed storeFailure sync"
-                        + " tieringFailure toString traffic transactions uploads view waiters");
+                        + " tieringFailure toString traffic transactions uploads view waiters workflowBytes");
         rejectsAllBut(
                 softly, GroupReplica.class, () -> replica.readOnly().group(), "condemned id leadership readBarrier");
 
