@@ -84,6 +84,7 @@ class JobFormatTest {
                 "{'id':'empty','payload':null,'key':null,'headers':null,'batch':null}",
                 "{'id':17,'key':1.50,'type':true,'payload':-0.0}",
                 "{'id':'blank-key','key':''}",
+                "{'id':'debounced','key':'k','debounce_ms':5,'debounce_max_ms':9}",
                 "{'id':'past','run_at_ms':1700000000000}",
                 "{'id':'soon','delay_ms':1}");
         assertThat(jobs.stream()
