@@ -51,9 +51,8 @@ class OutsideWorldTest {
 
     private static final Pattern TEST_SOURCE = Pattern.compile("/(src/test|testing/src/main)/java/.*\\.java$");
 
-    /** {@code Thread.sleep} and that of a time unit, imported or not. */
-    /** The sleep of a workflow, which takes a name first, blocks no thread. */
-    private static final Pattern SLEEP = Pattern.compile("\\bsleep\\s*\\((?!\"|name\\b|String\\b)");
+    /** {@code Thread.sleep} and that of a time unit, imported or not. A workflow's sleep takes a name first, and blocks no thread. */
+    private static final Pattern SLEEP = Pattern.compile("\\bsleep\\s*\\((?!\\s*(\"|name\\b|String\\b))");
 
     private static ArchRule noSystemClock() {
         return forbid(Code.accessTo(
