@@ -324,13 +324,12 @@ describe('workflows', { concurrency: 4 }, () => {
     await assert.rejects(job.result(), /PermanentError: The job cannot enqueue its child .*gq-/);
   });
 
-  test('name the version that they need if a broker lacks the call', async (t) => {
+  test('do not run, and name the version that they need, if the broker cannot store them', async (t) => {
     const failed = gate();
-    const urls = await startProxy(t, (exchange) =>
-      exchange.path.endsWith('/steps') ? exchange.response.writeHead(404).end() : pass(exchange),
-    );
+    const withoutSteps = (response: string) => response.replaceAll(',"steps":[]', '');
+    const urls = await startProxy(t, async (exchange) => (await exchange.forward(withoutSteps))());
     const queue = await newQueue(t, { retry_first_ms: HOUR_MS, retry_max_ms: HOUR_MS }, { urls });
-    queue.work({ t: ({ step }) => step('a', () => 1) }).on('failed', failed.open);
+    queue.work({ t: ({ step }) => step('a', () => assert.fail('It ran.')) }).on('failed', failed.open);
     const job = await queue.enqueue('t');
     await failed;
     await eventually(async () => (await job.status())?.state === 'scheduled');

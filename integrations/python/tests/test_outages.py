@@ -58,6 +58,9 @@ def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator
                 self.end_headers()
                 self.wfile.write(rejection.read())
                 return
+            if selected == "old-leases":
+                for item in response["items"]:
+                    del item["steps"]
             if selected != "lose-response":
                 self.send_response(200)
                 self.end_headers()
@@ -419,13 +422,27 @@ def test_steps_share_requests_and_are_sent_again_after_a_lost_response(app: gq.A
     assert ran == [*range(200)] and len(sizes) < 100
 
 
-def test_step_fails_its_attempt_if_the_broker_is_too_old(app: gq.App, broker: Broker) -> None:
-    with proxy(broker, lambda path, _: "unknown-path" if path.endswith("/steps") else None) as url:
+def test_step_does_not_run_if_the_broker_cannot_store_it(app: gq.App, broker: Broker) -> None:
+    ran = list[str]()
+    with proxy(broker, lambda path, _: "old-leases" if path.endswith("/leases") else None) as url:
         proxied = gq.App(app.queue, url=url)
-        proxied.handler("t")(lambda _, job: job.step("a", int))
+        proxied.handler("t")(lambda _, job: job.step("a", partial(ran.append, "a")))
         with working(proxied):
             status = app.enqueue("t", max_attempts=2).wait(PATIENCE)
-    assert status.attempts == 2 and "0.5.0 or newer" in status.history[-1].text
+    assert status.attempts == 2 and "0.5.0 or newer" in status.history[-1].text and not ran
+
+
+def test_wait_keeps_its_timeout_while_every_successor_is_superseded(app: gq.App, broker: Broker) -> None:
+    series = [app.enqueue("t", key="a", debounce=3600)]
+
+    def supersede(_path: str, _body: bytes) -> None:
+        if len(series) < 20:
+            series.append(app.enqueue("t", key="a", debounce=3600))
+            eventually(lambda: series[-2].status().superseded_by)
+
+    with proxy(broker, supersede) as url, pytest.raises(gq.ResultTimeoutError, match="series"):
+        gq.App(app.queue, url=url).job(series[0].id, key="a").wait(0)
+    assert len(series) == 3
 
 
 @pytest.mark.parametrize("rejected", ["/steps", "/enqueue"])

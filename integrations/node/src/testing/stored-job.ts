@@ -207,7 +207,7 @@ export class StoredJob {
       timeout_ms: timeout_ms || undefined,
       batch,
       batch_result: this.#batchResult,
-      steps: this.#steps(),
+      steps: this.steps.all,
       record: {
         partition: 0,
         offset: 0,
@@ -240,7 +240,7 @@ export class StoredJob {
       history: this.#history,
       payload: this.#payload(),
       payload_format: this.#format(),
-      steps: this.#steps(),
+      steps: this.steps.size > 0 ? this.steps.all : undefined,
       waiting_for: this.waitingFor,
       superseded_by: this.#supersededIn?.latest.id,
       debounce_ms,
@@ -253,10 +253,6 @@ export class StoredJob {
     this.state = 'scheduled';
     this.dueAt = step.until_ms ?? Infinity;
     this.wake(now);
-  }
-
-  #steps(): wire.Step[] | undefined {
-    return this.steps.size > 0 ? this.steps.all : undefined;
   }
 
   #payload(): wire.Bytes {

@@ -70,9 +70,7 @@ export class StepSaver {
 function failureOf(failure: string, error: unknown): unknown {
   if (!(error instanceof GqError)) return error;
   if (hasCode(error, 'STEP_LIMIT_EXCEEDED')) return new PermanentError(error.message);
-  const { code, status, message } = error as GqError;
+  const { code, message } = error as GqError;
   if (code === 'INVALID_REQUEST' || code === 'MESSAGE_TOO_LARGE') return new PermanentError(`${failure}: ${message}`);
-  const unknownCall = status === 404 && code !== 'UNKNOWN_QUEUE' && code !== 'UNKNOWN_TOPIC';
-  const advice = unknownCall ? ' Workflows need brokers of version 0.5.0 or later.' : '';
-  return new GqError(code, `${failure}: ${message}${advice}`, error);
+  return new GqError(code, `${failure}: ${message}`, error);
 }

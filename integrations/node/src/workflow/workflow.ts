@@ -1,6 +1,6 @@
 import { checkNumber, checkOptions, invalid } from '../checks.js';
 import { decodeValue, encodeValue } from '../codec.js';
-import { JobCancelledError, JobWaiting, messageOf, PermanentError } from '../errors.js';
+import { GqError, JobCancelledError, JobWaiting, messageOf, PermanentError } from '../errors.js';
 import { type HandleEndpoint, JobHandle } from '../job-handle.js';
 import { ENQUEUE_OPTIONS, type EncodedJob, encodeJob, type NewJob } from '../new-job.js';
 import type { StepId } from '../types.js';
@@ -19,6 +19,7 @@ export interface WorkflowHost {
   enqueue(children: EncodedJob[]): Promise<void>;
 }
 
+const REQUIREMENT = 'Steps require a job queue, and brokers of version 0.5.0 or later at feature level 5.';
 const CHILD_OPTIONS = ENQUEUE_OPTIONS.filter((name) => name !== 'batch');
 
 /**
@@ -30,6 +31,8 @@ const CHILD_OPTIONS = ENQUEUE_OPTIONS.filter((name) => name !== 'batch');
 export class Workflow {
   readonly #host: WorkflowHost;
   readonly #stored = new Map<string, wire.Step>();
+  /** A lease lacks the list of steps if the cluster cannot store any. */
+  readonly #supported: boolean;
   readonly #used = new Set<string>();
   /** These promises never reject. */
   readonly #inFlight = new Set<Promise<unknown>>();
@@ -39,6 +42,7 @@ export class Workflow {
 
   constructor(host: WorkflowHost, steps: readonly wire.Step[] | undefined) {
     this.#host = host;
+    this.#supported = steps !== undefined;
     if (steps) for (const step of steps) this.#stored.set(labelOf(step), step);
   }
 
@@ -191,6 +195,8 @@ export class Workflow {
     if (this.#closed) throw excuse(new JobCancelledError('The attempt has ended, so no further step can start.'));
     this.#check(`The ${id.kind} call is invalid`, () => checkStepName(id.name));
     const label = labelOf(id);
+    if (!this.#supported)
+      this.#fail(new GqError('UNSUPPORTED_VERSION', `The job cannot store ${label}. ${REQUIREMENT}`));
     if (checkArguments) this.#check(`The arguments of ${label} are invalid`, checkArguments);
     if (id.kind !== 'checkpoint' && this.#used.has(label)) {
       this.#fail(new PermanentError(`The handler has used ${label} twice. Give each call a name of its own.`));

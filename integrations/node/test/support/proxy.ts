@@ -10,7 +10,7 @@ export interface Exchange {
   body: string;
   response: ServerResponse;
   /** Sends the request, with the current `body`, to the broker, and returns a function that passes the response on. */
-  forward(): Promise<() => void>;
+  forward(edit?: (response: string) => string): Promise<() => void>;
 }
 
 /** Puts a proxy before the real broker, to count, delay or lose its traffic. Returns the proxy's URL. */
@@ -18,10 +18,10 @@ export async function startProxy(t: TestContext, handle: (exchange: Exchange) =>
   const server = createServer(async (request, response) => {
     const path = String(request.url);
     const exchange = { path, body: await text(request), response };
-    const forward = async () => {
+    const forward = async (edit = (replied: string) => replied) => {
       const headers = { 'content-type': 'application/json', 'gq-job-format': String(request.headers['gq-job-format']) };
       const reply = await fetch(URL + path, { method: request.method, headers, body: exchange.body || undefined });
-      const replied = await reply.text();
+      const replied = edit(await reply.text());
       return () =>
         response.writeHead(reply.status, { 'content-type': `${reply.headers.get('content-type')}` }).end(replied);
     };

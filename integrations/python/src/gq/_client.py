@@ -328,7 +328,7 @@ class AsyncJobHandle(Generic[R]):
         """
         limit = math.inf if timeout is None else seconds("timeout", timeout)
         deadline = time.monotonic() + limit
-        job, status = self, None
+        job, status, late = self, None, False
         while True:
             try:
                 status = await job._poll(deadline, first=status is None)
@@ -340,6 +340,9 @@ class AsyncJobHandle(Generic[R]):
                 message = f"Job {self.id!r} was not seen to end within {limit:g} s. {error}"
                 raise UnavailableUntilTimeoutError(message) from None
             if status.superseded_by:
+                if late:
+                    raise ResultTimeoutError(f"The series of job {self.id!r} has not ended after {limit:g} s.")
+                late = time.monotonic() >= deadline  # One successor is read even then, since it may have ended.
                 job, status = AsyncJobHandle(self._client, status.superseded_by, status.key), None
             elif status.ended:
                 return status

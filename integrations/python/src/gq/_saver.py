@@ -7,14 +7,12 @@ from typing import NamedTuple
 
 from ._batcher import ABOUT_THE_BODY, Batcher
 from ._codec import Json, to_json
-from ._errors import BrokerError, NotFoundError, ProxyError, TlsError, TokenError, UnavailableError
+from ._errors import BrokerError, ProxyError, TlsError, TokenError, UnavailableError
 from ._lease import Lease
 from ._log import LOG
 from ._queue import MISSING, Queue
 from ._steps import LOST
 from ._transport import is_transient
-
-_TOO_OLD = "Steps need brokers of version 0.5.0 or newer."
 
 
 class _Save(NamedTuple):
@@ -62,7 +60,7 @@ class Saver(Batcher[_Save]):
                 return await self._exchange_halves(batch)
             if error.name in MISSING:
                 return [_rejected("LEASE_LOST", error.detail)] * len(batch)
-            return [_rejected(error.name, _TOO_OLD if isinstance(error, NotFoundError) else error.detail)] * len(batch)
+            return [_rejected(error.name, error.detail)] * len(batch)
         except (UnavailableError, TlsError, TokenError) as error:
             if isinstance(error, ProxyError) and error.status in ABOUT_THE_BODY:
                 return await self._exchange_halves(batch) if len(batch) > 1 else [_rejected("", str(error))]

@@ -27,6 +27,7 @@ Save: TypeAlias = Callable[[Json], "Future[Json]"]
 LOST: Json = {"error": {"name": "LEASE_LOST", "detail": "The attempt has ended."}}
 _NAME_MAX = 255
 _PRINTABLE = re.compile(r"[^\x00-\x1f\x7f-\x9f\ud800-\udfff]+")
+_UNSUPPORTED = "Steps require a job queue, and brokers of version 0.5.0 or newer at feature level 5."
 _PERMANENT = ("STEP_LIMIT_EXCEEDED", "INVALID_REQUEST", "MESSAGE_TOO_LARGE")
 
 
@@ -142,6 +143,8 @@ class Steps:
             self._raise_if_cancelled()
             if not is_name(name):
                 raise self._fail(f"A {kind} has an invalid name. {invalid_name(name)}")
+            if "steps" not in self._job._fields:
+                raise self._halt_with(GqError(f"The {kind} {name!r} cannot be stored. {_UNSUPPORTED}"))
             if kind != "checkpoint" and self._used.setdefault((kind, name), call) is not call:
                 raise self._fail(f"The handler has used the {kind} {name!r} twice. Give each one its own name.")
             yield self.stored.get((kind, name))

@@ -2984,7 +2984,7 @@ components:
         batch: {type: string, description: The batch that counts the job.}
         batch_result: {$ref: "#/components/schemas/BatchResult", description: For a completion job.}
         record: {$ref: "#/components/schemas/Record", description: Its value is the job's payload.}
-        steps: {type: array, items: {$ref: "#/components/schemas/Step"}, description: Absent if the job has none.}
+        steps: {type: array, items: {$ref: "#/components/schemas/Step"}, description: "Absent if no step can be stored: below feature level 5, and outside job queues."}
     LeaseList:
       type: object
       required: [items]

@@ -76,7 +76,10 @@ public enum ErrorCode {
     UNKNOWN_TOKEN(1505, Kind.NOT_FOUND, "see gq-admin list-tokens"),
     UNKNOWN_TENANT(1506, Kind.NOT_FOUND, "see gq-admin list-tenants"),
     SECURITY_CHANGE_REJECTED(1507, Kind.FATAL, "see docs/security/access.md"),
-    TENANT_LIMIT_EXCEEDED(1508, Kind.FATAL, "delete topics or lower their retention, or see gq-admin set-tenant"),
+    TENANT_LIMIT_EXCEEDED(
+            1508,
+            Kind.FATAL,
+            "delete topics, lower their retention or deduplication window, or see gq-admin set-tenant"),
     UNKNOWN_ISSUER(1509, Kind.NOT_FOUND, "see gq-admin list-issuers"),
 
     // 1600: consumer groups.

@@ -109,7 +109,7 @@ public final class PartitionMeters implements PartitionMetrics {
     }
 
     @Override
-    public void proposed(int batchCount, int byteCount, int inFlight) {
+    public void proposed(int batchCount, int byteCount) {
         entries.accept(1);
         entryBytes.accept(byteCount);
     }

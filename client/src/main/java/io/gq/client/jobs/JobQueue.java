@@ -63,7 +63,7 @@ public final class JobQueue implements JobOperations, AutoCloseable {
     private @Nullable Producer producer; // guarded by this
     private volatile boolean replaceSupported;
     private volatile boolean batchesSupported;
-    private volatile boolean debounceSupported;
+    private volatile boolean workflowsSupported;
 
     /** For internal use; call {@link io.gq.client.GqClient#jobs} instead. */
     public JobQueue(ClientRuntime runtime, String name) {
@@ -160,11 +160,17 @@ public final class JobQueue implements JobOperations, AutoCloseable {
         if (!job.batch().isEmpty()) {
             requireBatches();
         }
-        if (job.debounce().isPresent() && !debounceSupported) {
-            calls.require(Feature.WORKFLOWS, "A debounced job", timeout);
-            debounceSupported = true;
+        if (job.debounce().isPresent()) {
+            requireWorkflows("A debounced job");
         }
         return job.record(name, replace);
+    }
+
+    void requireWorkflows(String operation) {
+        if (!workflowsSupported) {
+            calls.require(Feature.WORKFLOWS, operation, timeout);
+            workflowsSupported = true;
+        }
     }
 
     private void requireBatches() {

@@ -80,6 +80,11 @@ final class JobSteps {
 
     private <T extends @Nullable Object> JobStep run(Id id, StepCodec<T> codec, Callable<? extends T> function)
             throws Exception {
+        try {
+            store().checkSupported();
+        } catch (GqException e) {
+            throw failed("The job's " + id + " cannot be stored", e);
+        }
         long startedAt = store().nanoTime();
         T value;
         try {

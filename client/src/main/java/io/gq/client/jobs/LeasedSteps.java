@@ -19,6 +19,11 @@ record LeasedSteps(LongSupplier clock, JobQueue queue, QueueConsumer consumer, Q
     }
 
     @Override
+    public void checkSupported() {
+        queue.requireWorkflows("A step");
+    }
+
+    @Override
     public StepRequest.Saved save(JobStep.Kind kind, String name, StepValue value, Duration time, boolean enqueued)
             throws InterruptedException {
         return consumer.saveStep(record, kind, name, value, time, enqueued);

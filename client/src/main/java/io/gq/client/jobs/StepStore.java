@@ -12,6 +12,9 @@ public interface StepStore {
     /** Returns the steps that the job had when the attempt started. */
     List<JobStep> loaded();
 
+    /** Throws a {@code GqException} if no step can be stored, so that a function does not run in vain. */
+    default void checkSupported() {}
+
     /** Takes the arguments of a {@link StepRequest}, and throws a {@code GqException} if the step is not confirmed. */
     StepRequest.Saved save(JobStep.Kind kind, String name, StepValue value, Duration time, boolean enqueued)
             throws InterruptedException;

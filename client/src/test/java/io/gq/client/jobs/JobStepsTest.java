@@ -50,6 +50,7 @@ class JobStepsTest {
 
     @BeforeEach
     void createQueue() {
+        cluster.featureLevel(5);
         cluster.createTopic("work", 1);
         client.queues().create(NewQueue.builder("work").jobs(true).build());
     }
@@ -184,12 +185,13 @@ class JobStepsTest {
     }
 
     @Test
-    void shouldRetryTheJobIfTheBrokerIsTooOld() throws InterruptedException {
+    void shouldRetryTheJobWithoutRunningAStepBelowFeatureLevel5() throws InterruptedException {
+        cluster.featureLevel(4);
+
         start(this::stubborn);
 
-        steps.next().fail(Status.UNIMPLEMENTED);
-
         assertThat(settled(SETTLEMENT_KIND_RETRY).getCause()).contains("0.5.0", "feature level 5");
+        assertThat(ran).doesNotContain("a", "b");
     }
 
     @Test

@@ -29,11 +29,14 @@ final class LeaseDecoder {
     private final QueueService.Queue queue;
     private final Duration duration;
     private final int recordBytesMax;
+    private final boolean storesSteps;
     private final List<Item> items = new ArrayList<>();
     private final List<Settlement> settlements = new ArrayList<>();
     private long length;
 
-    LeaseDecoder(QueueService.Queue queue, Duration duration, int recordBytesMax) {
+    /** @param storesSteps whether leases say so with a list of steps, which keeps a worker from running a step in vain */
+    LeaseDecoder(QueueService.Queue queue, Duration duration, int recordBytesMax, boolean storesSteps) {
+        this.storesSteps = storesSteps;
         this.queue = queue;
         this.duration = duration;
         this.recordBytesMax = recordBytesMax;
@@ -97,6 +100,6 @@ final class LeaseDecoder {
                 Texts.orNull(BatchHeaders.member(record.headers())),
                 BatchResult.in(record.headers()).orElse(null),
                 RecordView.of(range.partition(), record, recordBytesMax),
-                StepView.of(range.steps()));
+                storesSteps && range.steps().isEmpty() ? List.of() : StepView.of(range.steps()));
     }
 }

@@ -11,6 +11,7 @@ import io.gq.console.http.Failures;
 import io.gq.console.http.Problem;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.queue.BatchResult;
 import io.gq.core.queue.JobResult;
@@ -328,7 +329,11 @@ final class Leases {
     }
 
     private List<Item> decode(Principal principal, QueueService.Queue queue, QueueService.Lease lease) {
-        LeaseDecoder decoder = new LeaseDecoder(queue, lease.duration(), Bytes.complete(cluster, principal));
+        LeaseDecoder decoder = new LeaseDecoder(
+                queue,
+                lease.duration(),
+                Bytes.complete(cluster, principal),
+                queue.policy().jobs() && cluster.has(Feature.WORKFLOWS));
         lease.records().forEach(decoder::add);
         if (!decoder.settlements().isEmpty()) {
             logFailure(cluster.local().queues().settle(principal, queue.name(), decoder.settlements()));

@@ -271,11 +271,15 @@ public final class Cluster {
     }
 
     public void require(Feature feature, String operation) {
-        if (local().queues().featureLevel() < feature.level()) {
+        if (!has(feature)) {
             throw new BrokerException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     operation + " requires feature level " + feature.level() + ". Run gq-admin finalize-upgrade.");
         }
+    }
+
+    public boolean has(Feature feature) {
+        return local().queues().featureLevel() >= feature.level();
     }
 
     /** Whether the caller may see the brokers, their health and their rates. */

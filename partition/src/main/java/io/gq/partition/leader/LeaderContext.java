@@ -96,8 +96,9 @@ public record LeaderContext(PartitionStateMachine machine, ReplicatedGroup group
      */
     public CompletableFuture<Outcome> submit(LongFunction<PartitionCommand> command, int paddedBytes) {
         PartitionCommand stamped = command.apply(Math.max(machine.lastTimestampMs(), clock.millis()));
-        return group.propose(
-                paddedBytes == 0 ? CommandCodec.encode(stamped) : CommandCodec.encodePadded(stamped, paddedBytes),
-                null);
+        ByteBuffer encoded =
+                paddedBytes == 0 ? CommandCodec.encode(stamped) : CommandCodec.encodePadded(stamped, paddedBytes);
+        machine.metrics().proposed(0, encoded.remaining());
+        return group.propose(encoded, null);
     }
 }

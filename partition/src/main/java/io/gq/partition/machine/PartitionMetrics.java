@@ -17,8 +17,8 @@ public interface PartitionMetrics {
     /** A batch was refused before it was proposed. */
     default void refused(ErrorCode code) {}
 
-    /** An entry was proposed. */
-    default void proposed(int batches, int bytes, int inFlight) {}
+    /** An entry was proposed; without batches if it is not an append. */
+    default void proposed(int batches, int bytes) {}
 
     /**
      * Delayed records were given to readers.

@@ -398,6 +398,10 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return features;
     }
 
+    public PartitionMetrics metrics() {
+        return disk.metrics();
+    }
+
     /** By when the records were there. Of this replica alone; no entry changes it. */
     public AppendTimes appendTimes() {
         return tables.appendTimes();

@@ -3,11 +3,10 @@ package io.gq.it;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.FixtureBroker;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.DoubleSupplier;
-import java.util.function.DoubleUnaryOperator;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** Measures two things in alternation, because the machine's speed varies more than they differ. */
@@ -48,34 +47,37 @@ public final class Benchmarks {
     }
 
     /** Runs at least one pair to warm up, and then alternates the order. */
-    public static double[][] pairs(Duration warmUp, DoubleSupplier first, DoubleSupplier second) {
+    public static <T> List<List<T>> pairs(Duration warmUp, Supplier<T> first, Supplier<T> second) {
         long warmNs = System.nanoTime() + warmUp.toNanos();
         do {
-            var unused = first.getAsDouble() + second.getAsDouble();
+            var unused = List.of(first.get(), second.get());
         } while (System.nanoTime() - warmNs < 0);
-        double[][] pairs = new double[PAIRS][2];
+        List<List<T>> pairs = new ArrayList<>();
         for (int i = 0; i < PAIRS; i++) {
-            for (int side : i % 2 == 0 ? List.of(0, 1) : List.of(1, 0)) {
-                pairs[i][side] = (side == 0 ? first : second).getAsDouble();
+            if (i % 2 == 0) {
+                pairs.add(List.of(first.get(), second.get()));
+            } else {
+                T earlier = second.get();
+                pairs.add(List.of(first.get(), earlier));
             }
         }
         return pairs;
     }
 
-    public static void report(String measure, double[][] pairs, DoubleUnaryOperator figure) {
-        double[] ratios = sorted(pairs, pair -> figure.applyAsDouble(pair[1]) / figure.applyAsDouble(pair[0]));
+    public static <T> void report(String measure, List<List<T>> pairs, ToDoubleFunction<T> figure) {
+        double[] ratios = sorted(pairs, pair -> figure.applyAsDouble(pair.get(1)) / figure.applyAsDouble(pair.get(0)));
         System.out.printf(
                 Locale.ROOT,
                 "%s: %.2f and %.2f; ratio %.2f (%.2f to %.2f)%n",
                 measure,
-                sorted(pairs, pair -> figure.applyAsDouble(pair[0]))[PAIRS / 2],
-                sorted(pairs, pair -> figure.applyAsDouble(pair[1]))[PAIRS / 2],
+                sorted(pairs, pair -> figure.applyAsDouble(pair.get(0)))[PAIRS / 2],
+                sorted(pairs, pair -> figure.applyAsDouble(pair.get(1)))[PAIRS / 2],
                 ratios[PAIRS / 2],
                 ratios[0],
                 ratios[PAIRS - 1]);
     }
 
-    private static double[] sorted(double[][] pairs, ToDoubleFunction<double[]> value) {
-        return Arrays.stream(pairs).mapToDouble(value).sorted().toArray();
+    private static <T> double[] sorted(List<T> pairs, ToDoubleFunction<T> value) {
+        return pairs.stream().mapToDouble(value).sorted().toArray();
     }
 }

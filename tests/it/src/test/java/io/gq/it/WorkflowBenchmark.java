@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -71,6 +72,7 @@ class WorkflowBenchmark {
         cluster.close();
     }
 
+    /** Compares a step with a job in a chain, which it replaces, and with a job among many that are enqueued at once. */
     @Test
     @Order(1)
     void steps() {
@@ -80,23 +82,50 @@ class WorkflowBenchmark {
             }
             return "";
         };
+        Duration warmUp = WARM_UP;
         for (int concurrency : List.of(256, 64, 8)) {
             // The steps' side also pays for its jobs, which are a tenth as many.
             int count = JOBS * Math.min(64, concurrency) / 64;
-            Runnable jobs = () -> run(quiet, "plain", count, concurrency, job -> "");
             Runnable steps = () -> run(quiet, "steps", count / STEPS_PER_JOB, concurrency, stepping);
-            report(
-                    "brokers' CPU microseconds per job and per step, " + concurrency + " at a time",
-                    pairs(
-                            concurrency == 256 ? WARM_UP : Duration.ZERO,
-                            () -> cpuSeconds(jobs),
-                            () -> cpuSeconds(steps)),
-                    cpu -> cpu * 1e6 / count);
-            report(
-                    "jobs and steps per second, " + concurrency + " at a time",
-                    pairs(Duration.ZERO, () -> seconds(jobs), () -> seconds(steps)),
-                    time -> count / time);
+            Runnable bulk = () -> run(quiet, "plain", count, concurrency, job -> "");
+            Runnable chains = () -> runChains(count / STEPS_PER_JOB, concurrency);
+            compareCosts("chained job and step, " + concurrency + " at a time", warmUp, count, chains, steps);
+            compareCosts("bulk job and step, " + concurrency + " at a time", warmUp, count, bulk, steps);
+            warmUp = Duration.ZERO;
         }
+    }
+
+    private static void compareCosts(String sides, Duration warmUp, int count, Runnable first, Runnable second) {
+        List<List<Cost>> costs = pairs(warmUp, () -> Cost.of(first), () -> Cost.of(second));
+        report(sides + ": brokers' CPU microseconds", costs, cost -> cost.cpuSeconds() * 1e6 / count);
+        report(sides + ": Raft entries", costs, cost -> cost.entries() / count);
+        report(sides + ": per second", costs, cost -> count / cost.seconds());
+    }
+
+    private record Cost(double seconds, double cpuSeconds, double entries) {
+
+        static Cost of(Runnable work) {
+            double entries = proposedEntries();
+            double cpuSeconds = WorkflowBenchmark.cpuSeconds();
+            double seconds = Benchmarks.seconds(work);
+            return new Cost(seconds, WorkflowBenchmark.cpuSeconds() - cpuSeconds, proposedEntries() - entries);
+        }
+
+        private static double proposedEntries() {
+            return cluster.metricSum("gq_partition_proposed_entries_total");
+        }
+    }
+
+    /** Each job enqueues its successor, and waits for that as it must before it completes. */
+    private static void runChains(int chains, int concurrency) {
+        run(quiet, "link", chains, chains * STEPS_PER_JOB, concurrency, job -> {
+            int link = job.id().length() - job.id().replace("+", "").length() + 1;
+            if (link < STEPS_PER_JOB) {
+                quiet.enqueue(NewJob.ofText(job.id() + "+", PAYLOAD).type("link"))
+                        .join();
+            }
+            return "";
+        });
     }
 
     @Test
@@ -117,9 +146,9 @@ class WorkflowBenchmark {
                 .on(JobEvent.Kind.WAITING, event -> parked.add(event.job().id()))
                 .build()) {
             new Thread(worker::run).start();
-            DoubleSupplier delivery = () -> medianMs(() ->
+            Supplier<Double> delivery = () -> medianMs(() ->
                     latencyMs(startedNs, () -> crowded.enqueue(job("timed")).join()));
-            DoubleSupplier resumption = () -> medianMs(() -> {
+            Supplier<Double> resumption = () -> medianMs(() -> {
                 crowded.enqueue(job("resumed")).join();
                 String id = take(parked);
                 return latencyMs(startedNs, () -> crowded.signal(id, null, "go", "yes"));
@@ -204,8 +233,12 @@ class WorkflowBenchmark {
                 tableBytes / 1e6);
     }
 
-    /** Enqueues jobs while a worker runs them, until each has completed or waits. */
     private static void run(JobQueue queue, String type, int count, int concurrency, JobHandler handler) {
+        run(queue, type, count, count, concurrency, handler);
+    }
+
+    /** Enqueues jobs while a worker runs them, until the total has completed or waits. */
+    private static void run(JobQueue queue, String type, int count, int total, int concurrency, JobHandler handler) {
         AtomicLong ended = new AtomicLong();
         Consumer<JobEvent> counter = event -> ended.incrementAndGet();
         try (JobWorker worker = queue.worker()
@@ -220,7 +253,7 @@ class WorkflowBenchmark {
                 enqueued.add(queue.enqueue(job(type)));
             }
             enqueued.forEach(CompletableFuture::join);
-            awaitCount(ended, count);
+            awaitCount(ended, total);
             assertThat(worker.drain(PATIENCE)).isTrue();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

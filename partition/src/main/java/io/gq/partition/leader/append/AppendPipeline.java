@@ -234,7 +234,6 @@ final class AppendPipeline {
     private void propose() {
         while (true) {
             ProposedEntry entry;
-            int inFlight;
             synchronized (lock) {
                 AppendSession s = session;
                 if (proposing || s == null || s.isBroken() || !s.isDue(config) || lingers(s)) {
@@ -244,7 +243,6 @@ final class AppendPipeline {
                 if (entry == null) {
                     return;
                 }
-                inFlight = s.inFlight();
                 proposing = true;
                 if (linger != null) {
                     linger.proposed();
@@ -255,7 +253,7 @@ final class AppendPipeline {
             try {
                 ProposedEntry.Encoded encoded = entry.encode(inlineBytesMax(), attachments);
                 limits.checkEntry(encoded);
-                metrics.proposed(entry.batches().size(), entry.bytes(), inFlight);
+                metrics.proposed(entry.batches().size(), entry.bytes());
                 answer = group.propose(encoded.command(), encoded.payload());
             } catch (RuntimeException e) {
                 answer = CompletableFuture.failedFuture(e);

@@ -197,6 +197,13 @@ public final class ClusterFixture implements AutoCloseable {
                 .toList();
     }
 
+    /** Adds up a {@linkplain FixtureBroker#metric metric} of all brokers, which must be running. */
+    public double metricSum(String sample) {
+        return brokers().stream()
+                .mapToDouble(broker -> broker.metric(sample).orElseThrow())
+                .sum();
+    }
+
     /** Creates a broker with the next node id that joins through the present ones. It is not started. */
     public FixtureBroker add() {
         int node = brokers.size() + 1;

@@ -59,10 +59,21 @@ class RestWorkflowsTest {
     }
 
     @Test
+    void shouldCountTheRaftEntriesOfSteps(ClusterFixture cluster) {
+        JsonNode item = start("a");
+        double before = cluster.metricSum("gq_partition_proposed_entries_total");
+
+        IntStream.range(0, 20).forEach(step -> save(item, "'name':'" + step + "'"));
+
+        assertThat(cluster.metricSum("gq_partition_proposed_entries_total")).isGreaterThanOrEqualTo(before + 20);
+    }
+
+    @Test
     void shouldResumeAJobWithItsStepsAndTheSignal() {
         for (String id : List.of("a", "b", "c", "d", "e")) {
             String job = QUEUE + "/jobs/" + id;
             JsonNode item = start(id);
+            assertThat(item.get("steps")).hasToString("[]");
             save(item, "'name':'charge','value':12345678901234567890,'duration_ms':5");
             assertThat(save(item, "'name':'charge','value':'other'")
                             .at("/step/value")

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,7 +104,7 @@ class TieringBenchmark {
     void produce() {
         create("plain", Map.of("retention_bytes", "256MB"));
         create("tiered", tiered(256));
-        double[][] seconds = pairs(
+        List<List<Double>> seconds = pairs(
                 WARM_UP,
                 () -> seconds(() -> write("plain", SLICE_MB)),
                 () -> seconds(() -> {
@@ -132,8 +132,8 @@ class TieringBenchmark {
                 pairs(WARM_UP, () -> seconds(() -> read("local")), () -> seconds(() -> read("remote"))),
                 time -> HISTORY_MB / time);
         try (LatencyProbe probe = new LatencyProbe(cluster.bootstrap(), "probe")) {
-            DoubleSupplier alone = () -> probe.p99MsDuring(() -> LockSupport.parkNanos(4_000_000_000L));
-            DoubleSupplier replaying =
+            Supplier<Double> alone = () -> probe.p99MsDuring(() -> LockSupport.parkNanos(4_000_000_000L));
+            Supplier<Double> replaying =
                     () -> probe.p99MsDuring(() -> List.of("remote", "remote").forEach(TieringBenchmark::read));
             report(
                     "produce p99 ms, alone and during a replay",

@@ -47,6 +47,7 @@ function outcome(queue, { value, batch, batch_result }) {
   if (value) return snippet(textBytes(value.slice(0, VALUE_CHARS + 1)), VALUE_CHARS);
   if (!batch_result) return batchLink(queue, batch) ?? muted(NONE);
   const { completed, dead, cancelled } = batch_result;
+  if (completed + dead + cancelled === 0) return muted('No children');
   return batchLink(queue, batch, `${count(completed)} completed, ${count(dead)} dead, ${count(cancelled)} cancelled`);
 }
 
