@@ -151,6 +151,12 @@ scenario('the batch of children has no seal, and its end resumes the parent', as
   await seeColumn('Steps', 'Value', ['0 completed, 0 dead, 2 cancelled']);
 });
 
+scenario('a step without children has no link to a batch', async () => {
+  await (await startWorkflow(queue, { id: 'childless', type: 'childless' })).waitForChildren('none', 'part', 0);
+  await open(`jobs/${queue}/childless`);
+  await seeColumn('Steps', 'Value', ['No children']);
+});
+
 scenario('a job with the most steps and the largest value is shown on request', async () => {
   const job = await startWorkflow(queue, { id: 'long', type: 'long' });
   await job.save(...range(999).map((i) => ({ name: `page ${i}`, value: 'x'.repeat(900), duration_ms: 999 - i })));

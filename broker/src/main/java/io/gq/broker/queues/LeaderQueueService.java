@@ -228,7 +228,7 @@ final class LeaderQueueService implements QueueService {
         QueueChecks.feature(env.images(), Feature.WORKFLOWS, "a signal");
         LedQueue led = serving(queue, signal.partition());
         principal.requireExpected(led.queue().identity());
-        env.tenants().checkRoom(led.topic().name());
+        env.tenants().checkReserve(led.topic().name()); // a job frees its steps only once it has ended
         env.room().check(led.topic(), led.partition());
         return StepCalls.signal(led, signal, env.reads());
     }

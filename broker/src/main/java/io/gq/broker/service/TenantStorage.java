@@ -106,7 +106,7 @@ public final class TenantStorage {
     public void checkReserve(String topic) {
         Full owner = fullOwner(topic);
         if (owner != null && owner.bytes() - owner.reserveBytes() >= owner.reserveBytes()) {
-            throw exceeded(owner, " It has also used up its reserve for tombstones, dead letters and routes.");
+            throw exceeded(owner, " It has also used up its reserve for tombstones, dead letters, signals and routes.");
         }
     }
 

@@ -77,6 +77,7 @@ final class RestorePlanner {
         }
         rejectOrSkip(taken);
         checkQueues(topics);
+        checkLevel(topics);
         noteReplicas(topics);
         noteLeftLoading(topics);
         LetterLinks letters = new LetterLinks(scope, manifest, metadata, cluster, topics);
@@ -233,6 +234,23 @@ final class RestorePlanner {
                             "restore it under another name with --rename-queue OLD=NEW");
                 }
             }
+        }
+    }
+
+    /** The rows of queues have new formats at level 5, which the cluster would reject halfway through. */
+    private void checkLevel(List<RestorePlan.Topic> topics) {
+        int level = Feature.WORKFLOWS.level();
+        List<String> withQueues = topics.stream()
+                .filter(topic ->
+                        topic.action() != Action.NONE && !topic.queues().isEmpty())
+                .map(RestorePlan.Topic::name)
+                .toList();
+        if (manifest.featureLevel() >= level && cluster.featureLevel() < level && !withQueues.isEmpty()) {
+            throw failure(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "The queues of these topics need feature level " + level + ", but the cluster is at level "
+                            + cluster.featureLevel() + ": " + names(withQueues) + ".",
+                    "upgrade every broker and run gq-admin finalize-upgrade, or leave the topics out with --exclude");
         }
     }
 

@@ -54,12 +54,16 @@ class RestorePlannerTest {
     }
 
     private static Manifest point(long sequence) {
+        return point(sequence, 3);
+    }
+
+    private static Manifest point(long sequence, int featureLevel) {
         Manifest.Partition empty = new Manifest.Partition(0, 7, 7, 0, SampleBackup.SOURCE, List.of(), List.of());
         return new Manifest(
                 sequence,
                 0,
                 "east",
-                3,
+                featureLevel,
                 List.of(),
                 List.of(),
                 Stream.of("logs", "mail", "mail-dead")
@@ -101,6 +105,20 @@ class RestorePlannerTest {
         assertThat(RestorePlanner.plan(scope("--topics mail* --rename mail=m"), point(1), METADATA, level3)
                         .notices())
                 .anyMatch(notice -> notice.startsWith("Queue m cannot list"));
+    }
+
+    @Test
+    void shouldRejectQueuesOfLevel5BeforeTheClusterHasIt() {
+        TargetCluster finalized = new TargetCluster("west", 5, 3, Map.of(), Map.of(), Map.of());
+
+        assertThatThrownBy(() -> RestorePlanner.plan(scope(""), point(1, 5), METADATA, cluster))
+                .hasMessageContaining("need feature level 5, but the cluster is at level 4: mail.");
+        assertThat(RestorePlanner.plan(scope("--topics logs"), point(1, 5), METADATA, cluster)
+                        .topics())
+                .hasSize(1);
+        assertThat(RestorePlanner.plan(scope(""), point(1, 5), METADATA, finalized)
+                        .topics())
+                .hasSize(3);
     }
 
     @Test

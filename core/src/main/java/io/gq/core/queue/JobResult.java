@@ -10,6 +10,9 @@ public record JobResult(Kind kind, String text) {
     /** The reason for dropping a result of more than {@link Settlement#RESULT_BYTES_MAX}. */
     public static final String TOO_LARGE = "it is larger than 64 KB";
 
+    /** Starts a stored result that records its kind. Unicode reserves it for internal use. */
+    public static final String STORED_KIND_PREFIX = "\uFFFF";
+
     public static final JobResult NONE = new JobResult(Kind.UNMARKED, "");
 
     public enum Kind {

@@ -13,6 +13,10 @@ import io.gq.client.admin.NewRoute;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.admin.RouteRules;
 import io.gq.client.consumer.Consumer;
+import io.gq.client.jobs.JobQueue;
+import io.gq.client.jobs.JobState;
+import io.gq.client.jobs.JobWorker;
+import io.gq.client.jobs.NewJob;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.queue.DeadLetterFilter;
@@ -266,6 +270,29 @@ class QuotasTest {
     }
 
     /** Each broker enforces the limit by its own estimate, so a sum would hide one that is behind. */
+    @Test
+    void shouldCountStepsTowardsATenantAndStillAcceptSignals() {
+        GqClient client = secure.admin();
+        try (JobQueue jobs = client.jobs("flows.work").create(1);
+                JobWorker worker = jobs.worker()
+                        .handle(job -> {
+                            var unused = job.step("large", () -> KILOBYTE.repeat(50));
+                            return job.waitFor("go", Duration.ofHours(1)).orElseThrow();
+                        })
+                        .build()) {
+            new Thread(worker::run).start();
+            jobs.enqueue(NewJob.ofText("a", "")).join();
+            client.security().putTenant(new Tenant("flows", 0, 0, 40_000));
+            awaitUsageAbove("flows", 50_000);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertOverLimit(() -> jobs.enqueueAll(List.of(NewJob.ofText("b", "")))));
+
+            jobs.signal("a", null, "go", "yes");
+
+            assertThat(jobs.await("a", PATIENCE).orElseThrow().state()).isEqualTo(JobState.COMPLETED);
+        }
+    }
+
     private static void awaitUsageAbove(String tenant, int bytes) {
         for (FixtureBroker broker : secure.cluster().brokers()) {
             await().atMost(PATIENCE).until(() -> sum(broker, "gq_tenant_usage", "bytes", tenant) > bytes);

@@ -113,7 +113,7 @@ public final class LoadProposer {
         if (!machine.loading()) {
             throw LoadChecks.notLoading();
         }
-        LoadRows all = RowTranslation.translate(rows, topic);
+        LoadRows all = RowTranslation.translate(rows, topic, machine.features());
         if (!all.last()) {
             return propose(all);
         }

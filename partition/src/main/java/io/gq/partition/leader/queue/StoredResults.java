@@ -4,13 +4,10 @@ import io.gq.core.queue.JobResult;
 import io.gq.core.queue.JobResult.Kind;
 import io.gq.core.queue.Settlement;
 
-/**
- * Stores a result's kind in front of its text, which the state machine does not interpret. The prefix is U+FFFF, which Unicode reserves
- * for internal use, and a letter. Most unmarked results need none.
- */
+/** Stores a result's kind as a prefix and a letter before its text, which the state machine does not interpret. Most unmarked results need none. */
 final class StoredResults {
 
-    private static final String PREFIX = "\uFFFF";
+    private static final String PREFIX = JobResult.STORED_KIND_PREFIX;
     private static final String UNMARKED = PREFIX + "u";
     private static final String TEXT = PREFIX + "t";
     private static final String DROPPED = PREFIX + "d";

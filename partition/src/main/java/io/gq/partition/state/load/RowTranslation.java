@@ -3,6 +3,7 @@ package io.gq.partition.state.load;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.Features;
 import io.gq.core.QueueId;
 import io.gq.core.TopicId;
 import io.gq.core.UnsupportedVersionException;
@@ -48,8 +49,8 @@ public final class RowTranslation {
                 UUID.nameUUIDFromBytes((topic.value() + "/" + original.value()).getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** @throws BrokerException INVALID_REQUEST, or UNSUPPORTED_VERSION for rows of a newer version */
-    public static LoadRows translate(SourceRows request, TopicId topic) {
+    /** @throws BrokerException INVALID_REQUEST, or UNSUPPORTED_VERSION for rows that the cluster's feature level does not have */
+    public static LoadRows translate(SourceRows request, TopicId topic, Features features) {
         if (request.rows().remaining() > BYTES_MAX) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,
@@ -66,6 +67,7 @@ public final class RowTranslation {
                 // The batches of open transactions were left out, and nobody would end them.
                 if (!LoadRows.isLocal(row) && !TransactionTable.describesOpen(row)) {
                     TableValidator.checkAlone(row, request.endOffset());
+                    checkFormat(row, features);
                     rows.add(IdTable.restored(QueueRestore.row(row, queueIds, topicIds), queueIds));
                 }
             }
@@ -76,6 +78,16 @@ public final class RowTranslation {
         } catch (IllegalArgumentException | BufferUnderflowException | IndexOutOfBoundsException e) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST, "Table row " + (request.firstRow() + received) + " is invalid: " + e, e);
+        }
+    }
+
+    /** Until an upgrade is finalized, the previous version must be able to read everything that is stored. */
+    private static void checkFormat(Row row, Features features) {
+        if (QueueRestore.needsLevel5(row) && !features.checkHas(Feature.WORKFLOWS)) {
+            throw new BrokerException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "These queues require feature level " + Feature.WORKFLOWS.level()
+                            + ". Run gq-admin finalize-upgrade.");
         }
     }
 

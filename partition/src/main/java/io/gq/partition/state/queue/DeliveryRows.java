@@ -121,10 +121,14 @@ final class DeliveryRows {
     List<Attempt> history(long offset, Delivery delivery) {
         List<Attempt> history = new ArrayList<>();
         for (int n = firstKept(delivery); n < delivery.history(); n++) {
-            Decoder in = new Decoder(Objects.requireNonNull(rows.get(attemptKey(offset, n))));
-            history.add(new Attempt(in.i64(), in.text(), in.longText()));
+            history.add(attempt(Objects.requireNonNull(rows.get(attemptKey(offset, n)))));
         }
         return history;
+    }
+
+    static Attempt attempt(byte[] row) {
+        Decoder in = new Decoder(row);
+        return new Attempt(in.i64(), in.text(), in.longText());
     }
 
     /** Whether every attempt that {@link #history} would read is there. */

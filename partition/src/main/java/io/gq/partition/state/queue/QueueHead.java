@@ -138,6 +138,10 @@ public final class QueueHead {
         return priority;
     }
 
+    boolean hasWorkflows() {
+        return parked != 0 || workflowBytes != 0 || carried != 0 || copiedTo != 0 || copyingBytes != 0;
+    }
+
     byte[] encode() {
         Encoder out = new Encoder().i32(number).i64(metadataVersion);
         out.i64(next).i64(timeMs).i64(acknowledged).i64(buried).i64(letters).i64(endedLists);
@@ -145,7 +149,7 @@ public final class QueueHead {
         layout.encode(out.flag(adopting));
         Arrays.stream(byState).forEach(out::i64);
         Arrays.stream(readyByPriority).forEach(out::i64);
-        boolean workflows = parked != 0 || workflowBytes != 0 || carried != 0 || copiedTo != 0 || copyingBytes != 0;
+        boolean workflows = hasWorkflows();
         if (hasEnd() || workflows) {
             out.i64(end).i64(redriven);
         }

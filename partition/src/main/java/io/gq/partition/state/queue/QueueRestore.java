@@ -2,6 +2,7 @@ package io.gq.partition.state.queue;
 
 import io.gq.core.QueueId;
 import io.gq.core.TopicId;
+import io.gq.core.queue.JobResult;
 import io.gq.core.queue.LetterId;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
@@ -47,6 +48,26 @@ public final class QueueRestore {
             }
         }
         return row;
+    }
+
+    /** Whether a valid row has a format that brokers before feature level 5 cannot read. */
+    public static boolean needsLevel5(Row row) {
+        if (RowPrefix.of(row) == RowPrefix.QUEUE_HEADS) {
+            return QueueHead.decode(row.value()).hasWorkflows();
+        }
+        if (RowPrefix.of(row) != RowPrefix.QUEUE_ROWS) {
+            return false;
+        }
+        return switch (row.key()[TABLE_AT]) {
+            case 's', 'j', 'p', 'm', 'h', 'c', 'y', 'z' -> true;
+            case 'd' -> {
+                Delivery.State state = new Decoder(row.key(), TABLE_AT + 1).constant(Delivery.State.ALL);
+                Delivery delivery = Delivery.decode(state, row.value());
+                yield delivery.hasSteps() || delivery.mark().series() != null;
+            }
+            case 'a' -> DeliveryRows.attempt(row.value()).text().startsWith(JobResult.STORED_KIND_PREFIX);
+            default -> false;
+        };
     }
 
     /** Releases every lease without counting an attempt: its worker is gone, and its token belongs to another Raft log. */

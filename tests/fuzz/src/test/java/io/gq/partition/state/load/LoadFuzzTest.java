@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.gq.core.BrokerException;
+import io.gq.core.Feature;
 import io.gq.core.TopicId;
 import io.gq.core.queue.LetterId;
 import io.gq.core.record.Compression;
@@ -78,7 +79,9 @@ public final class LoadFuzzTest {
             LoadRows rows;
             try {
                 rows = RowTranslation.translate(
-                        new RowTranslation.SourceRows(1, 2, ByteBuffer.wrap(data), true, Map.of()), TOPIC);
+                        new RowTranslation.SourceRows(1, 2, ByteBuffer.wrap(data), true, Map.of()),
+                        TOPIC,
+                        () -> Feature.LEVEL_KNOWN - data.length % 2);
             } catch (BrokerException rejected) {
                 return;
             }
