@@ -21,6 +21,7 @@ import io.gq.core.security.Authorizer;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
 import io.gq.core.service.HealthView;
+import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.TransactionPeerGrpc;
 import io.grpc.BindableService;
 import java.io.IOException;
@@ -122,6 +123,8 @@ final class FrontDoors {
                         BrokerEndpoint.FETCH_STREAM,
                         threads.rounds(),
                         BrokerEndpoint.PRODUCE,
+                        threads.rounds(),
+                        QueuesGrpc.getSaveStepsMethod().getFullMethodName(),
                         threads.rounds(),
                         TransactionPeerGrpc.getEnlistMethod().getFullMethodName(),
                         threads.rounds(),

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -87,7 +88,17 @@ final class EntryPipeline {
     }
 
     <T> CompletableFuture<T> submit(QueueTask<T> task, Need need) {
+        return submit(task, need, false);
+    }
+
+    /** For a task that reads nothing. Unless others need an entry too, the caller's thread proposes it, which may be in a round. */
+    <T> CompletableFuture<T> submitDirectly(QueueTask<T> task) {
+        return submit(task, Need.NEXT_ENTRY, true);
+    }
+
+    private <T> CompletableFuture<T> submit(QueueTask<T> task, Need need, boolean readsNothing) {
         CompletableFuture<T> response = new CompletableFuture<>();
+        boolean direct;
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedFuture(notLeader());
@@ -95,10 +106,11 @@ final class EntryPipeline {
             if (waiting.isEmpty()) {
                 waitingSinceNs = outside.nanoTime().getAsLong();
             }
+            direct = readsNothing && needOwnEntry + needNextEntry == 0;
             waiting.add(new Submitted<>(task, need, response));
             count(need, 1);
         }
-        resume();
+        resume(direct ? Runnable::run : outside.reads());
         return response;
     }
 
@@ -109,12 +121,16 @@ final class EntryPipeline {
 
     /** Starts an entry if the waiting tasks need one. */
     void resume() {
+        resume(outside.reads());
+    }
+
+    private void resume(Executor drafter) {
         synchronized (this) {
             if (busy || !hasWork()) {
                 return;
             }
         }
-        outside.reads().execute(this::run);
+        drafter.execute(this::run);
     }
 
     /** Starts an entry for the tasks that could wait for any: now, or only if they have waited long enough. */

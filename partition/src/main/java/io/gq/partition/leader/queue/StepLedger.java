@@ -3,7 +3,6 @@ package io.gq.partition.leader.queue;
 import io.gq.core.queue.BatchResult;
 import io.gq.core.queue.JobSignal;
 import io.gq.core.queue.StepRequest;
-import io.gq.partition.leader.queue.EntryPipeline.Need;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueStep;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ public final class StepLedger {
     public List<CompletableFuture<StepRequest.Saved>> save(List<StepRequest> requests) {
         List<CompletableFuture<StepRequest.Saved>> results = new ArrayList<>();
         for (SaveTask task : SaveTask.of(requests)) {
-            var applied = pipeline.submit(task, Need.NEXT_ENTRY);
+            var applied = pipeline.submitDirectly(task);
             for (int i = 0; i < task.size(); i++) {
                 int index = i;
                 results.add(applied.thenApply(outcomes -> outcomes.get(index).get()));
