@@ -25,6 +25,7 @@
     <module>controller</module>
     <module>coordinator</module>
     <module>raft</module>
+    <module>gateway</module>
     <module>console</module>
     <module>broker</module>
     <module>client</module>
@@ -122,6 +123,7 @@
       <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-raft</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.gq</groupId><artifactId>gq-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId><version>${project.version}</version></dependency>

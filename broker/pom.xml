@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-proto</artifactId></dependency>
+    <dependency><groupId>io.gq</groupId><artifactId>gq-gateway</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-console</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-raft</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-store</artifactId></dependency>

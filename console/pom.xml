@@ -12,6 +12,7 @@
   <description>The HTTP listener: REST API, web console, health checks and metrics</description>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId></dependency>
+    <dependency><groupId>io.gq</groupId><artifactId>gq-gateway</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -22,8 +22,9 @@ import io.gq.console.HttpEnvironment;
 import io.gq.console.HttpListener;
 import io.gq.console.HttpSettings;
 import io.gq.console.api.RestApi;
-import io.gq.console.cluster.Backend;
 import io.gq.core.service.Address;
+import io.gq.gateway.Gateway;
+import io.gq.gateway.cluster.Backend;
 import io.gq.partition.state.delay.TimedBatch;
 import java.net.URI;
 import java.util.ArrayList;
@@ -177,7 +178,7 @@ final class NodeApi implements AutoCloseable {
     /** Created on first use, to keep it out of the startup time. */
     private synchronized RestApi api() {
         if (api == null) {
-            api = RestApi.create(backend, dryRunBackend);
+            api = RestApi.create(Gateway.of(backend), Gateway.forDryRuns(dryRunBackend));
         }
         return api;
     }

@@ -2,11 +2,11 @@ package io.gq.console;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.http.Failures;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.SecurityMode;
+import io.gq.gateway.cluster.Failures;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package io.gq.console;
 
-import io.gq.console.http.Failures;
 import io.gq.console.http.Redirect;
 import io.gq.core.security.Session;
 import io.gq.core.security.SignInException;
 import io.gq.core.security.SignInException.Reason;
 import io.gq.core.security.SignInService;
 import io.gq.core.service.Origin;
+import io.gq.gateway.cluster.Failures;
 import io.vertx.core.http.HttpServerRequest;
 import java.net.URI;
 import java.util.Locale;

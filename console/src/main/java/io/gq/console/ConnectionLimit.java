@@ -1,7 +1,7 @@
 package io.gq.console;
 
-import io.gq.console.http.Problem;
 import io.gq.core.ErrorCode;
+import io.gq.gateway.cluster.Problem;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,10 +1,8 @@
 package io.gq.console;
 
 import io.gq.console.http.Credentials;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Json;
-import io.gq.console.http.Problem;
 import io.gq.console.http.Redirect;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
@@ -17,6 +15,8 @@ import io.gq.core.security.LoginLapsedException;
 import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.cluster.Problem;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;

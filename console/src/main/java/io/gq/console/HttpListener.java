@@ -2,12 +2,12 @@ package io.gq.console;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.http.Problem;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.service.Address;
+import io.gq.gateway.cluster.Problem;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;

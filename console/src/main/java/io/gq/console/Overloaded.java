@@ -1,7 +1,7 @@
 package io.gq.console;
 
-import io.gq.console.cluster.WriteAdmission;
-import io.gq.console.http.Problem;
+import io.gq.gateway.cluster.Problem;
+import io.gq.gateway.cluster.WriteAdmission;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 

@@ -2,7 +2,7 @@ package io.gq.console;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.http.Failures;
+import io.gq.gateway.cluster.Failures;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
+import io.gq.gateway.cluster.Failures;
 import java.net.URLDecoder;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;

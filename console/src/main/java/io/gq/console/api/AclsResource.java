@@ -3,8 +3,6 @@ package io.gq.console.api;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
@@ -18,6 +16,8 @@ import io.gq.core.security.Permission;
 import io.gq.core.security.Resource;
 import io.gq.core.security.ResourceType;
 import io.gq.core.security.SecurityAdminService;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

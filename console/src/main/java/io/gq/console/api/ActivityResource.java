@@ -3,8 +3,6 @@ package io.gq.console.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.NodeId;
@@ -13,6 +11,9 @@ import io.gq.core.activity.AuditPage;
 import io.gq.core.activity.AuditSlice;
 import io.gq.core.activity.ConnectionDescription;
 import io.gq.core.service.Principal;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Texts;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

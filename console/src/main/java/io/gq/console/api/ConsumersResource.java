@@ -2,8 +2,6 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Json;
 import io.gq.console.http.Request;
@@ -11,6 +9,10 @@ import io.gq.console.http.Routes;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.service.GroupService;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.cluster.PeerJson;
+import io.gq.gateway.records.Bytes;
 import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.List;
@@ -122,8 +124,7 @@ record ConsumersResource(Cluster cluster, Membership membership, Logs logs, Reco
 
     private static Membership.Member decode(String cursor) {
         try {
-            Membership.Member member =
-                    Json.readFromPeer(Base64.getUrlDecoder().decode(cursor), Membership.Member.class);
+            Membership.Member member = PeerJson.read(Base64.getUrlDecoder().decode(cursor), Membership.Member.class);
             if (member != null
                     && member.progress() != null
                     && member.progress().stream()

@@ -1,13 +1,13 @@
 package io.gq.console.api;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Async;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.service.QueueService;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

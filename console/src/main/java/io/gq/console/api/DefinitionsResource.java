@@ -2,7 +2,6 @@ package io.gq.console.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
@@ -12,6 +11,8 @@ import io.gq.core.definitions.DocumentWriter;
 import io.gq.core.definitions.Export;
 import io.gq.core.definitions.Plan;
 import io.gq.core.definitions.Planner;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Texts;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;

@@ -1,10 +1,6 @@
 package io.gq.console.api;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Async;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -19,6 +15,10 @@ import io.gq.core.service.ClusterDescription;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.MaintenanceService;
 import io.gq.core.service.Principal;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

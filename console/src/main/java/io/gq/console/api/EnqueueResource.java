@@ -1,7 +1,5 @@
 package io.gq.console.api;
 
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
@@ -12,6 +10,11 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.QueueService.KnownJob;
 import io.gq.core.service.QueueService.Queue;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.records.BulkWriter;
+import io.gq.gateway.records.RecordDraft;
+import io.gq.gateway.records.RecordWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +73,7 @@ record EnqueueResource(Cluster cluster, RecordWriter writer, BulkWriter bulk, Ty
             try {
                 RecordDraft record =
                         jobs.get(i).draft(cluster, queue, named.get(i).id(), strings);
-                var unused = Inputs.parsed(() -> BrokerHeaders.of(record.headers()));
+                var unused = Failures.parsed(() -> BrokerHeaders.of(record.headers()));
                 records.add(record);
             } catch (BrokerException e) {
                 throw Failures.inItem(i, e);

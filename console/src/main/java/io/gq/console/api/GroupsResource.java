@@ -2,14 +2,14 @@ package io.gq.console.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Async;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.cluster.Deadline;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

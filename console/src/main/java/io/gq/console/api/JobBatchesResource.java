@@ -1,12 +1,11 @@
 package io.gq.console.api;
 
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
-import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.service.QueueService.Queue;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +58,6 @@ record JobBatchesResource(Cluster cluster, EnqueueResource enqueue, JobsResource
     }
 
     private static String name(Request request) {
-        return Inputs.parsed(() -> BatchHeaders.checkName(request.path("batch")));
+        return Failures.parsed(() -> BatchHeaders.checkName(request.path("batch")));
     }
 }

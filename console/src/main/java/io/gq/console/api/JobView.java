@@ -2,7 +2,6 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.http.Failures;
 import io.gq.core.QueueId;
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
@@ -11,6 +10,10 @@ import io.gq.core.queue.JobOptions;
 import io.gq.core.queue.JobResult;
 import io.gq.core.queue.JobStep;
 import io.gq.core.record.Debounce;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.cluster.Texts;
+import io.gq.gateway.queues.StepView;
+import io.gq.gateway.records.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

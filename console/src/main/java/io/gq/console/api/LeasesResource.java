@@ -2,9 +2,6 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.api.Leases.Report;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Payload;
 import io.gq.console.http.Request;
@@ -15,6 +12,11 @@ import io.gq.core.queue.JobResult;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement.Kind;
 import io.gq.core.service.QueueService;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.queues.LeaseId;
+import io.gq.gateway.queues.Leases;
+import io.gq.gateway.queues.Leases.Report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,9 +140,7 @@ record LeasesResource(Cluster cluster, Leases leases) {
                 Inputs.range("wait_ms", wanted.waitMs(), 0, Request.WAIT_MS_MAX),
                 requireNonNullElse(wanted.tags(), Set.of()),
                 requireNonNullElse(wanted.types(), Set.of()));
-        return new LeaseWait(cluster, leases, request.principal(), queue, poll)
-                .start(request.closed())
-                .thenApply(Page::of);
+        return leases.await(request.principal(), queue, poll, request.closed()).thenApply(Page::of);
     }
 
     private CompletableFuture<?> complete(Request request) {

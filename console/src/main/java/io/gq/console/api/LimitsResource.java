@@ -3,7 +3,6 @@ package io.gq.console.api;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
@@ -13,6 +12,7 @@ import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.Tenant;
 import io.gq.core.service.Identity;
+import io.gq.gateway.cluster.Cluster;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

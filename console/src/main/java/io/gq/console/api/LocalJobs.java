@@ -2,9 +2,6 @@ package io.gq.console.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Async;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueId;
@@ -14,6 +11,10 @@ import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.TopicSpec;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.records.Bytes;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

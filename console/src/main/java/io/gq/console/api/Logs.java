@@ -3,14 +3,14 @@ package io.gq.console.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

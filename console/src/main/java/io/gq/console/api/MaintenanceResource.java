@@ -2,11 +2,7 @@ package io.gq.console.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Async;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
-import io.gq.console.http.Problem;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
@@ -19,6 +15,10 @@ import io.gq.core.security.Resource;
 import io.gq.core.service.MaintenanceService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.cluster.Problem;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

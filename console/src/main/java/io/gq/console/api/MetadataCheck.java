@@ -1,10 +1,10 @@
 package io.gq.console.api;
 
-import io.gq.console.cluster.Async;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.service.MetadataStatus;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Failures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;

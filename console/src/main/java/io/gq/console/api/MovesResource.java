@@ -1,6 +1,5 @@
 package io.gq.console.api;
 
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
@@ -8,6 +7,9 @@ import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.Identity;
 import io.gq.core.service.MoveService;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.cluster.Texts;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +77,7 @@ record MovesResource(Cluster cluster) {
         List<NodeId> replicas = Inputs.required(
                         "replicas", request.body(Assignment.class).replicas())
                 .stream()
-                .map(id -> Inputs.parsed(() -> new NodeId(id)))
+                .map(id -> Failures.parsed(() -> new NodeId(id)))
                 .toList();
         var target = new MoveService.Target(request.path("topic"), request.partition(), replicas);
         return moves().reassign(request.principal(), List.of(target), Cluster.COMMIT_TIMEOUT)

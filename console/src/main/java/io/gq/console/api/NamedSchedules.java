@@ -1,9 +1,6 @@
 package io.gq.console.api;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
@@ -14,6 +11,10 @@ import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.ScheduleService.Control;
 import io.gq.core.service.TopicSpec;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.cluster.Texts;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

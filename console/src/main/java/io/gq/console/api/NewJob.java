@@ -2,8 +2,6 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Payload;
 import io.gq.core.Feature;
@@ -14,6 +12,9 @@ import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Debounce;
 import io.gq.core.service.QueueService;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.records.RecordDraft;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +72,7 @@ record NewJob(
         if (replace) {
             cluster.require(Feature.STORED_TABLES, "Replacing a cancelled job");
         }
-        JobExtras extras = Inputs.parsed(() -> new JobExtras(
+        JobExtras extras = Failures.parsed(() -> new JobExtras(
                 runAtMs == null ? OptionalLong.empty() : OptionalLong.of(runAtMs),
                 requireNonNullElse(headers, Map.of()),
                 batch == null ? "" : BatchHeaders.checkName(batch),
@@ -106,7 +107,7 @@ record NewJob(
                 null,
                 job.recordKey(),
                 value,
-                Inputs.parsed(() -> job.validated("max_attempts").headers()));
+                Failures.parsed(() -> job.validated("max_attempts").headers()));
     }
 
     private @Nullable Debounce debounce(Cluster cluster) {

@@ -6,6 +6,7 @@ import io.gq.console.http.Inputs;
 import io.gq.console.http.Payload;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.RecordHeader;
+import io.gq.gateway.records.RecordDraft;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

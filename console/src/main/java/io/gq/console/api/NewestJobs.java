@@ -1,14 +1,14 @@
 package io.gq.console.api;
 
-import io.gq.console.cluster.Async;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.cluster.Deadline;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Json;
 import io.gq.console.http.Request;
 import io.gq.core.service.QueueService;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Deadline;
+import io.gq.gateway.cluster.Failures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,15 +3,15 @@ package io.gq.console.api;
 import static java.util.Objects.requireNonNullElse;
 
 import io.gq.console.api.Coordinators.Change;
-import io.gq.console.cluster.Async;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Routes;
 import io.gq.core.ErrorCode;
 import io.gq.core.LogBounds;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.gq.console.api;
 
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.core.TopicPartition;
+import io.gq.gateway.cluster.Failures;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,14 @@
 package io.gq.console.api;
 
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.record.BrokerHeaders;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.records.BulkWriter;
+import io.gq.gateway.records.RecordDraft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +35,7 @@ record ProduceResource(Cluster cluster, BulkWriter bulk) {
         for (NewRecord item : items) {
             try {
                 RecordDraft record = item.draft();
-                var unused = Inputs.parsed(() -> BrokerHeaders.of(record.headers()));
+                var unused = Failures.parsed(() -> BrokerHeaders.of(record.headers()));
                 records.add(record);
             } catch (BrokerException e) {
                 throw Failures.inItem(records.size(), e);

@@ -1,11 +1,12 @@
 package io.gq.console.api;
 
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.core.Feature;
 import io.gq.core.queue.Job;
 import io.gq.core.service.QueueService;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Texts;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.http.Inputs;
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
 import io.gq.core.queue.QueuePolicy;
+import io.gq.gateway.cluster.Failures;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ record QueueSettings(
 
     QueuePolicy applyTo(QueuePolicy policy) {
         QueueLimits before = policy.limits();
-        QueueLimits limits = Inputs.parsed(() -> new QueueLimits(
+        QueueLimits limits = Failures.parsed(() -> new QueueLimits(
                 requireNonNullElse(runningMax, before.running()),
                 rate == null ? before.rate() : Rate.of(rate),
                 requireNonNullElse(keyRunningMax, before.keyRunning()),

@@ -1,10 +1,6 @@
 package io.gq.console.api;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Async;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
@@ -14,6 +10,11 @@ import io.gq.core.queue.QueuePolicy;
 import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService.Queue;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.queues.QueueCreation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,8 +135,8 @@ final class QueuesResource {
     }
 
     private CompletableFuture<?> create(Request request) {
-        QueueCreation creation = new QueueCreation(
-                cluster, request.principal(), request.path("queue"), request.body(QueueCreation.NewQueue.class));
+        QueueCreation creation =
+                request.body(NewQueue.class).creation(cluster, request.principal(), request.path("queue"));
         return cluster.onWorker(creation.run())
                 .thenCompose(created -> opened(request).thenApply(view -> Response.created(created, view)));
     }

@@ -3,11 +3,11 @@ package io.gq.console.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Routes;
 import io.gq.core.service.OperationsService;
 import io.gq.core.service.Principal;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

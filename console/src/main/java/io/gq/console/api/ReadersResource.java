@@ -3,8 +3,6 @@ package io.gq.console.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.activity.RetentionHold;
@@ -13,6 +11,9 @@ import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService.Queue;
 import io.gq.core.service.RouteService;
 import io.gq.core.service.TopicDescription;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Texts;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;

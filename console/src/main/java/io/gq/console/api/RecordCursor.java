@@ -1,7 +1,7 @@
 package io.gq.console.api;
 
-import io.gq.console.http.Failures;
 import io.gq.core.service.TopicDescription;
+import io.gq.gateway.cluster.Failures;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -3,8 +3,6 @@ package io.gq.console.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
 import io.gq.core.NodeId;
 import io.gq.core.record.CorruptBatchException;
 import io.gq.core.record.DecodeGate;
@@ -18,6 +16,9 @@ import io.gq.core.service.FetchService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.records.RecordView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

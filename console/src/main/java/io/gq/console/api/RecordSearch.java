@@ -2,15 +2,17 @@ package io.gq.console.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Async;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.cluster.Deadline;
-import io.gq.console.http.Failures;
-import io.gq.console.http.Problem;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordFilter;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
+import io.gq.gateway.cluster.Async;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Deadline;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.cluster.Problem;
+import io.gq.gateway.records.Bytes;
+import io.gq.gateway.records.RecordView;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.gq.console.api;
 
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
@@ -10,6 +9,9 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordFilter;
 import io.gq.core.service.TopicDescription;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.records.Bytes;
+import io.gq.gateway.records.RecordWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,11 @@
 package io.gq.console.api;
 
-import io.gq.console.cluster.Backend;
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Routes;
 import io.gq.core.service.Principal;
+import io.gq.gateway.Gateway;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.records.BulkWriter;
+import io.gq.gateway.records.RecordWriter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -11,18 +13,16 @@ import java.util.Objects;
 /** The API's routes, and the calls that it serves for other brokers. A second instance of every resource serves the dry runs. */
 public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
 
-    /** @param dryRunBackend has services that cannot change anything */
-    public static RestApi create(Backend backend, Backend dryRunBackend) {
-        Cluster cluster = new Cluster(backend);
-        Cluster dryRuns = Cluster.forDryRuns(dryRunBackend);
+    /** Defines the API's own calls in both gateways. */
+    public static RestApi create(Gateway gateway, Gateway dryRuns) {
         Map<String, Routes.Handler> dryHandlers = new HashMap<>();
         routes(dryRuns).all().forEach(route -> dryHandlers.put(route.method() + route.path(), route.handler()));
-        Routes routes = routes(cluster);
+        Routes routes = routes(gateway);
         routes.wrap(route -> {
             Routes.Handler dry = Objects.requireNonNull(dryHandlers.get(route.method() + route.path()));
             return request -> (request.principal().origin().dryRun() ? dry : route.handler()).handle(request);
         });
-        return new RestApi(routes, cluster, dryRuns);
+        return new RestApi(routes, gateway.cluster(), dryRuns.cluster());
     }
 
     /** Returns the instance that serves a forwarded call of this principal. */
@@ -30,11 +30,12 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         return caller.origin().dryRun() ? dryRuns : cluster;
     }
 
-    private static Routes routes(Cluster cluster) {
+    private static Routes routes(Gateway gateway) {
+        Cluster cluster = gateway.cluster();
         Routes routes = new Routes();
         Logs logs = new Logs(cluster);
         RecordScanner scanner = new RecordScanner(cluster);
-        RecordWriter writer = new RecordWriter(cluster);
+        RecordWriter writer = gateway.writer();
         Coordinators coordinators = new Coordinators(cluster);
         QueueChanges changes = new QueueChanges(cluster);
         Operations operations = new Operations(cluster);
@@ -44,9 +45,9 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         RecordsResource records = new RecordsResource(cluster, logs, scanner, writer);
 
         // Routes are matched in order, so those of workers and producers come first.
-        new LeasesResource(cluster, new Leases(cluster)).register(routes);
+        new LeasesResource(cluster, gateway.leases()).register(routes);
         new StepsResource(cluster).register(routes);
-        BulkWriter bulk = new BulkWriter(cluster);
+        BulkWriter bulk = gateway.bulk();
         EnqueueResource enqueue = new EnqueueResource(cluster, writer, bulk, new TypeConflicts(cluster));
         enqueue.register(routes);
         new ConsumersResource(cluster, new Membership(cluster, coordinators), logs, scanner).register(routes);

@@ -2,7 +2,6 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
@@ -12,6 +11,8 @@ import io.gq.core.route.RouteDefinition;
 import io.gq.core.route.RouteProgress;
 import io.gq.core.service.Identity;
 import io.gq.core.service.RouteService;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Texts;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

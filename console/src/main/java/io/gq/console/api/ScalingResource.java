@@ -2,14 +2,15 @@ package io.gq.console.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ScalingService;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.cluster.Texts;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -8,6 +8,8 @@ import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.ScheduleService.Position;
+import io.gq.gateway.cluster.Texts;
+import io.gq.gateway.records.Bytes;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

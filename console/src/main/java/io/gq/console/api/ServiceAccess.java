@@ -2,8 +2,6 @@ package io.gq.console.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Cluster;
-import io.gq.console.http.Failures;
 import io.gq.core.ErrorCode;
 import io.gq.core.definitions.ClusterAccess;
 import io.gq.core.definitions.QueueEntry;
@@ -20,6 +18,8 @@ import io.gq.core.service.RouteService;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Failures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.gq.console.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Credentials;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.Version;
 import io.gq.core.security.SecurityAdminService;
 import io.gq.core.service.Principal;
+import io.gq.gateway.cluster.Cluster;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

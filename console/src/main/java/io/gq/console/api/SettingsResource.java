@@ -3,11 +3,11 @@ package io.gq.console.api;
 import static java.util.Objects.requireNonNullElse;
 
 import io.gq.console.http.Inputs;
-import io.gq.console.http.Problem;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.NodeId;
 import io.gq.core.service.ConfigService;
+import io.gq.gateway.cluster.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

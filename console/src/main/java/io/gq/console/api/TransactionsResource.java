@@ -1,12 +1,12 @@
 package io.gq.console.api;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.service.Identity;
 import io.gq.core.service.TransactionService;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;

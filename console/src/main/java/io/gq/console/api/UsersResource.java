@@ -3,7 +3,6 @@ package io.gq.console.api;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
@@ -17,6 +16,8 @@ import io.gq.core.security.UserChange;
 import io.gq.core.security.UserDescription;
 import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Texts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,10 +2,10 @@ package io.gq.console.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gq.gateway.cluster.Failures;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Validates request fields. Every method throws INVALID_REQUEST. */
@@ -51,15 +51,6 @@ public final class Inputs {
     /** A bulk change is either planned or applied. */
     public static void dryRunOrApproved(boolean dryRun, @Nullable Object approved) {
         check(dryRun == (approved == null), "Send either dry_run: true to get a plan, or that plan as approved.");
-    }
-
-    /** Runs code that reports invalid input with an {@link IllegalArgumentException}. */
-    public static <T> T parsed(Supplier<T> parser) {
-        try {
-            return parser.get();
-        } catch (IllegalArgumentException e) {
-            throw Failures.invalid(String.valueOf(e.getMessage()));
-        }
     }
 
     /** Decodes a field that is given either as text or, with the suffix {@code _base64}, as bytes. */

@@ -3,29 +3,20 @@ package io.gq.console.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.gq.core.BrokerException;
+import io.gq.gateway.cluster.Failures;
+import io.gq.gateway.cluster.PeerJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -34,57 +25,19 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Maps records to JSON with snake_case names. Reads users' input strictly, and other brokers' leniently. */
+/** The bodies of requests and responses. They have the format of {@link PeerJson}, but are read strictly. */
 public final class Json {
 
-    private static final int NESTING_MAX = 64;
-
-    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(NESTING_MAX)
-                            .maxStringLength(Integer.MAX_VALUE)
-                            .build())
-                    .build())
-            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
-            .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
-            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .addModule(new SimpleModule().addDeserializer(Payload.class, new PayloadReader()))
+    private static final ObjectMapper REQUESTS = PeerJson.format()
+            .addModule(new SimpleModule()
+                    .addDeserializer(Payload.class, new PayloadReader())
+                    .addDeserializer(String.class, new TextReader()))
             .build();
-
-    private static final ObjectMapper REQUESTS =
-            MAPPER.copy().registerModule(new SimpleModule("text").addDeserializer(String.class, new TextReader()));
-
-    /** Ignores unknown fields, which a newer broker may send. */
-    private static final ObjectReader PEERS =
-            MAPPER.reader().without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private Json() {}
 
     public static byte[] write(@Nullable Object value) {
-        try {
-            return MAPPER.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    public static <T> T readFromPeer(byte[] json, Class<T> type) {
-        try {
-            return PEERS.forType(type).readValue(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    public static <T> T readFromPeer(byte[] json, TypeReference<T> type) {
-        try {
-            return PEERS.forType(type).readValue(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return PeerJson.write(value);
     }
 
     static <T> T readRequest(byte[] body, Class<T> type) {
@@ -118,7 +71,7 @@ public final class Json {
             return known;
         }
         if (error instanceof StreamConstraintsException || error.getCause() instanceof StreamConstraintsException) {
-            return Failures.invalid("The body is nested more than " + NESTING_MAX
+            return Failures.invalid("The body is nested more than " + PeerJson.NESTING_MAX
                     + " levels deep, or has an overlong number or field name. Send such a payload as a string.");
         }
         if (error instanceof UnrecognizedPropertyException unknown) {

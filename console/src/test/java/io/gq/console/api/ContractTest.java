@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.gq.console.cluster.Backend;
 import io.gq.console.http.Json;
+import io.gq.gateway.Gateway;
+import io.gq.gateway.cluster.Backend;
+import io.gq.gateway.cluster.PeerJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -28,7 +30,7 @@ class ContractTest {
     private final Backend none =
             new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
-    private final RestApi api = RestApi.create(none, none);
+    private final RestApi api = RestApi.create(Gateway.of(none), Gateway.forDryRuns(none));
 
     private static JsonNode specification() throws IOException {
         try (InputStream in = ContractTest.class.getResourceAsStream("/io/gq/console/openapi.yaml")) {
@@ -92,9 +94,9 @@ class ContractTest {
 
     @Test
     void shouldExchangeTheShardsOfAListingWithABrokerThatTakesNoArgument() {
-        assertThat(Json.readFromPeer(Json.write(new Coordinators.Shards(List.of(1))), Void.class))
+        assertThat(PeerJson.read(Json.write(new Coordinators.Shards(List.of(1))), Void.class))
                 .isNull();
-        assertThat(Coordinators.numbers(Json.readFromPeer(Json.write(null), Coordinators.Shards.class)))
+        assertThat(Coordinators.numbers(PeerJson.read(Json.write(null), Coordinators.Shards.class)))
                 .isEmpty();
     }
 

@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.gq.console.cluster.Backend;
-import io.gq.console.cluster.Call;
-import io.gq.console.cluster.Cluster;
-import io.gq.console.cluster.Peers;
 import io.gq.console.http.Json;
 import io.gq.console.http.Request;
 import io.gq.core.NodeId;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.Principal;
+import io.gq.gateway.Gateway;
+import io.gq.gateway.cluster.Backend;
+import io.gq.gateway.cluster.Call;
+import io.gq.gateway.cluster.Cluster;
+import io.gq.gateway.cluster.Peers;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class DryRunInstanceTest {
     private static final NodeId OTHER = new NodeId(2);
 
     private final List<String> calls = new ArrayList<>();
-    private final RestApi api = RestApi.create(backend("real"), backend("dry"));
+    private final RestApi api = RestApi.create(Gateway.of(backend("real")), Gateway.forDryRuns(backend("dry")));
 
     @ParameterizedTest
     @CsvSource(

@@ -3,13 +3,13 @@ package io.gq.console.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.console.http.Failures;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.MetadataStatus;
 import io.gq.core.service.Principal;
+import io.gq.gateway.cluster.Failures;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

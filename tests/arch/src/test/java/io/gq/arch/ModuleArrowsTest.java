@@ -31,7 +31,8 @@ class ModuleArrowsTest {
 
     private static final Map<String, List<String>> MAY_KNOW = Map.ofEntries(
             Map.entry("core", List.of()),
-            Map.entry("console", List.of("core")),
+            Map.entry("gateway", List.of("core")),
+            Map.entry("console", List.of("core", "gateway")),
             Map.entry("store", List.of("core")),
             Map.entry("objects", List.of("core")),
             Map.entry("partition", List.of("core")),
@@ -44,6 +45,7 @@ class ModuleArrowsTest {
                     List.of(
                             "core",
                             "proto",
+                            "gateway",
                             "console",
                             "store",
                             "objects",
@@ -182,12 +184,13 @@ class ModuleArrowsTest {
         slices().assignedFrom(topLevelClasses).should().beFreeOfCycles().check(Code.MAIN);
     }
 
-    @Test
-    void shouldHaveNoCycleInConsole() {
+    @ParameterizedTest
+    @ValueSource(strings = {"console", "gateway"})
+    void shouldHaveNoCycleInAModule(String module) {
         slices().matching("io.gq.(**)")
                 .should()
                 .beFreeOfCycles()
-                .check(Code.MAIN.that(resideInAPackage("io.gq.console..")));
+                .check(Code.MAIN.that(resideInAPackage("io.gq." + module + "..")));
     }
 
     @Test

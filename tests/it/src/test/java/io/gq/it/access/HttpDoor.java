@@ -3,8 +3,9 @@ package io.gq.it.access;
 import static io.gq.it.access.Vault.VAULT;
 
 import io.gq.console.api.RestApi;
-import io.gq.console.cluster.Backend;
 import io.gq.console.http.Routes;
+import io.gq.gateway.Gateway;
+import io.gq.gateway.cluster.Backend;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -75,7 +76,8 @@ record HttpDoor(Vault vault, int node) implements Door {
         // Defining the routes uses no service.
         Backend none = new Backend(
                 null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
-        Routes routes = RestApi.create(none, none).routes();
+        Routes routes =
+                RestApi.create(Gateway.of(none), Gateway.forDryRuns(none)).routes();
         return routes.all().stream()
                 .map(route -> new Call(name(route), "", token -> send(route, token)))
                 .toList();

@@ -25,7 +25,6 @@ import io.gq.console.HttpListener;
 import io.gq.console.HttpSettings;
 import io.gq.console.MonitoringPages;
 import io.gq.console.api.RestApi;
-import io.gq.console.cluster.Backend;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.NewTopic;
 import io.gq.controller.image.ClusterImage;
@@ -44,6 +43,8 @@ import io.gq.core.service.ClusterService;
 import io.gq.core.service.HealthReport;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
+import io.gq.gateway.Gateway;
+import io.gq.gateway.cluster.Backend;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.Profile;
 import io.gq.testing.FakeAuthentication;
@@ -105,7 +106,7 @@ class RestApiBenchmark {
         try {
             Backend backend = generatedBackend(workers);
             listener.serve(
-                    RestApi.create(backend, backend)::routes,
+                    RestApi.create(Gateway.of(backend), Gateway.forDryRuns(backend))::routes,
                     new HttpEnvironment(
                             NODE,
                             () -> "cluster",

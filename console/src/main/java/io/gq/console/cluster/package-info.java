@@ -1,5 +1,0 @@
-/** Runs calls on the brokers that hold the data, as the principal who made the request. */
-@NullMarked
-package io.gq.console.cluster;
-
-import org.jspecify.annotations.NullMarked;
