@@ -27,13 +27,14 @@ essential('a queue is created, changed, paused, purged and deleted', async () =>
   await see('This command acknowledges the whole backlog');
   await page.getByRole('button', { name: /^Copy command.*acknowledges the whole backlog/ }).waitFor();
   await click('Edit settings');
-  await fill({ Lease: '2m', Rate: '50/s', 'Retry backoff': '1s,1m' });
-  assert.equal(await shownCommand(), 'gq-admin alter-queue shipments --lease 2m --retry 1s,1m --rate 50/s');
+  await fill({ Lease: '2m', Rate: '50/s', 'Retry backoff': '1s,1m', Redelivery: 'immediate' });
+  assert.equal(await shownCommand(), 'gq-admin alter-queue shipments --lease 2m --retry 1s,1m --rate 50/s --config redelivery=immediate');
   await submit('Change queue shipments');
   await click('Pause');
   await submit('Pause queue shipments');
   const { settings } = await api('get', '/queues/{queue}', { queue });
   assert.deepEqual(settings, { ...settings, lease_ms: 120_000, rate: '50/s', retry_ms: [1000, 60_000], paused: true });
+  assert.deepEqual(settings.config, { redelivery: 'immediate' });
 
   await produce(queue, { value: 'parcel' });
   await awaitDepth(queue, { ready: 1 });

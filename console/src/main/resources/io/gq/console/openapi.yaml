@@ -2070,6 +2070,7 @@ components:
         from_time: {type: string, description: "The start of a backfill queue's range, such as 2026-01-31T12:00:00Z."}
         to_time: {type: string, description: "The end of the range, exclusive."}
         paused: {type: boolean, description: "If omitted, it stays as it is."}
+        config: {type: object, additionalProperties: {type: string}, description: "Further settings by name. Those that are omitted have their defaults."}
     DefinedRoute:
       type: object
       required: [name, source]
@@ -2643,6 +2644,7 @@ components:
         key_running_max: {type: integer}
         key_rate: {type: string}
         paused: {type: boolean}
+        config: {type: object, additionalProperties: {type: string}, description: "Further settings by name, such as redelivery. A request changes only those that it names."}
     NewQueue:
       type: object
       properties:

@@ -254,8 +254,11 @@ public final class ControllerProposals {
         Feature needed = queues.stream().allMatch(queue -> queue.formerNames().isEmpty())
                 ? Feature.LOADING
                 : Feature.FORMER_QUEUE_NAMES;
-        return propose(
-                image, command(image).setNeedsFeatureLevel(needed.level()).setOpenTopic(open));
+        int level = queues.stream()
+                .mapToInt(queue -> levelFor(queue.policy(), needed))
+                .max()
+                .orElse(needed.level());
+        return propose(image, command(image).setNeedsFeatureLevel(level).setOpenTopic(open));
     }
 
     /**
@@ -274,7 +277,7 @@ public final class ControllerProposals {
         return propose(
                 image,
                 command(image)
-                        .setNeedsFeatureLevel(needed.level())
+                        .setNeedsFeatureLevel(levelFor(policy, needed))
                         .setPutQueue(PutQueueCommand.newBuilder()
                                 .setTopicId(Wire.topicId(found.id()))
                                 .setQueue(Wire.queue(queue))));
@@ -325,10 +328,14 @@ public final class ControllerProposals {
         return propose(
                 image,
                 command(image)
-                        .setNeedsFeatureLevel(Feature.STORED_TABLES.level())
+                        .setNeedsFeatureLevel(levelFor(policy, Feature.STORED_TABLES))
                         .setAlterQueue(AlterQueueCommand.newBuilder()
                                 .setExpected(Wire.queue(expected))
                                 .setAltered(Wire.queue(expected.withPolicy(policy)))));
+    }
+
+    private static int levelFor(QueuePolicy policy, Feature otherwise) {
+        return (policy.config().isEmpty() ? otherwise : Feature.QUEUE_CONFIG).level();
     }
 
     /** @throws BrokerException UNKNOWN_QUEUE */

@@ -111,7 +111,9 @@ public enum Feature {
     /** A job's stored result records that it is text, or why it was dropped. */
     RESULT_KINDS(5),
     /** The steps and waits of jobs, the copies of their records, and debouncing. */
-    WORKFLOWS(5);
+    WORKFLOWS(5),
+    /** The settings of queues that are stored by name. */
+    QUEUE_CONFIG(5);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

@@ -99,6 +99,9 @@ final class QueueAdmin {
 
     private void check(QueuePolicy policy, String topic, int partitions) {
         int running = policy.validated().limits().running();
+        if (!policy.config().isEmpty()) {
+            QueueChecks.feature(images, Feature.QUEUE_CONFIG, "a queue with a config");
+        }
         if (running > 0 && running < partitions && !images.has(Feature.STORED_TABLES)) {
             throw QueueChecks.invalid(
                     "running_max",

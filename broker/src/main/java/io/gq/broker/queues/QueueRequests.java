@@ -43,7 +43,8 @@ final class QueueRequests {
                 request.getJobs(),
                 limits(request.getRunningMax(), request.getRate(), request.getKeyRunningMax(), request.getKeyRate()),
                 false,
-                range(request));
+                range(request),
+                request.getConfigMap());
         return new QueueService.NewQueue(request.getName(), request.getTopic(), request.getFromStart(), policy);
     }
 
@@ -51,25 +52,29 @@ final class QueueRequests {
         QueueLimits limits = policy.limits();
         boolean newBackoff = request.hasRetries() || request.hasRetryFirstMs() || request.hasRetryMaxMs();
         return new QueuePolicy(
-                request.hasLeaseMs() ? Duration.ofMillis(request.getLeaseMs()) : policy.lease(),
-                request.hasAttemptsMax() ? request.getAttemptsMax() : policy.attemptsMax(),
-                request.hasRetryFirstMs() ? Duration.ofMillis(request.getRetryFirstMs()) : policy.retryFirst(),
-                request.hasRetryMaxMs() ? Duration.ofMillis(request.getRetryMaxMs()) : policy.retryMax(),
-                policy.deadLetterTopic(),
-                policy.byKey(),
-                request.hasPriorities() ? request.getPriorities() : policy.priorities(),
-                newBackoff ? durations(request.getRetries().getRetryMsList()) : policy.retries(),
-                request.hasHoldMs() ? Duration.ofMillis(request.getHoldMs()) : policy.hold(),
-                request.hasJobs() ? request.getJobs() : policy.jobs(),
-                limits(
-                        request.hasRunningMax() ? request.getRunningMax() : limits.running(),
-                        request.hasRate() ? request.getRate() : limits.rate().toString(),
-                        request.hasKeyRunningMax() ? request.getKeyRunningMax() : limits.keyRunning(),
-                        request.hasKeyRate()
-                                ? request.getKeyRate()
-                                : limits.keyRate().toString()),
-                request.hasPaused() ? request.getPaused() : policy.paused(),
-                policy.range());
+                        request.hasLeaseMs() ? Duration.ofMillis(request.getLeaseMs()) : policy.lease(),
+                        request.hasAttemptsMax() ? request.getAttemptsMax() : policy.attemptsMax(),
+                        request.hasRetryFirstMs() ? Duration.ofMillis(request.getRetryFirstMs()) : policy.retryFirst(),
+                        request.hasRetryMaxMs() ? Duration.ofMillis(request.getRetryMaxMs()) : policy.retryMax(),
+                        policy.deadLetterTopic(),
+                        policy.byKey(),
+                        request.hasPriorities() ? request.getPriorities() : policy.priorities(),
+                        newBackoff ? durations(request.getRetries().getRetryMsList()) : policy.retries(),
+                        request.hasHoldMs() ? Duration.ofMillis(request.getHoldMs()) : policy.hold(),
+                        request.hasJobs() ? request.getJobs() : policy.jobs(),
+                        limits(
+                                request.hasRunningMax() ? request.getRunningMax() : limits.running(),
+                                request.hasRate()
+                                        ? request.getRate()
+                                        : limits.rate().toString(),
+                                request.hasKeyRunningMax() ? request.getKeyRunningMax() : limits.keyRunning(),
+                                request.hasKeyRate()
+                                        ? request.getKeyRate()
+                                        : limits.keyRate().toString()),
+                        request.hasPaused() ? request.getPaused() : policy.paused(),
+                        policy.range(),
+                        policy.config())
+                .withConfig(request.getConfigMap());
     }
 
     private static QueueRange range(CreateQueueRequest request) {

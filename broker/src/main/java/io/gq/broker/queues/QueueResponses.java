@@ -81,6 +81,7 @@ final class QueueResponses {
                 .setKeyRunningMax(queue.policy().limits().keyRunning())
                 .setKeyRate(queue.policy().limits().keyRate().toString())
                 .setPaused(queue.policy().paused())
+                .putAllConfig(queue.policy().config())
                 .build();
     }
 

@@ -23,6 +23,7 @@ import io.gq.core.definitions.QueueEntry;
 import io.gq.core.definitions.RouteEntry;
 import io.gq.core.definitions.ScheduleEntry;
 import io.gq.core.definitions.TopicEntry;
+import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.route.RouteDefinition;
 import io.gq.core.security.Acl;
@@ -136,23 +137,7 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
     }
 
     private static QueueEntry queue(QueueDescription queue) {
-        return QueueEntry.existing(
-                queue.name(),
-                queue.topic(),
-                new QueuePolicy(
-                        queue.lease(),
-                        queue.attemptsMax(),
-                        queue.retryFirst(),
-                        queue.retryMax(),
-                        queue.deadLetterTopic(),
-                        queue.byKey(),
-                        queue.priorities(),
-                        queue.retries(),
-                        queue.hold(),
-                        queue.jobs(),
-                        queue.limits(),
-                        queue.paused(),
-                        queue.range()));
+        return QueueEntry.existing(queue.name(), queue.topic(), queue.policy());
     }
 
     @Override
@@ -260,26 +245,27 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
                 policy.hold(),
                 policy.jobs(),
                 policy.limits(),
-                policy.range())));
+                policy.range(),
+                policy.config())));
     }
 
     @Override
     public CompletableFuture<?> alterQueue(QueueEntry queue) {
         QueuePolicy policy = queue.policy();
-        return change(() -> queues.alter(
-                queue.name(),
-                new QueueChanges()
-                        .lease(policy.lease())
-                        .attemptsMax(policy.attemptsMax())
-                        .retryFirst(policy.retryFirst())
-                        .retryMax(policy.retryMax())
-                        .retries(policy.retries())
-                        .hold(policy.hold())
-                        .priorities(policy.priorities())
-                        .runningMax(policy.limits().running())
-                        .rate(policy.limits().rate())
-                        .keyRunningMax(policy.limits().keyRunning())
-                        .keyRate(policy.limits().keyRate())));
+        QueueChanges changes = new QueueChanges()
+                .lease(policy.lease())
+                .attemptsMax(policy.attemptsMax())
+                .retryFirst(policy.retryFirst())
+                .retryMax(policy.retryMax())
+                .retries(policy.retries())
+                .hold(policy.hold())
+                .priorities(policy.priorities())
+                .runningMax(policy.limits().running())
+                .rate(policy.limits().rate())
+                .keyRunningMax(policy.limits().keyRunning())
+                .keyRate(policy.limits().keyRate());
+        QueueConfig.withDefaults(policy.config()).forEach(changes::config);
+        return change(() -> queues.alter(queue.name(), changes));
     }
 
     @Override

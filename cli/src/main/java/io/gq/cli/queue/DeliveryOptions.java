@@ -3,10 +3,12 @@ package io.gq.cli.queue;
 import io.gq.cli.support.UsageException;
 import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueChanges;
+import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueuePolicy;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -53,7 +55,15 @@ final class DeliveryOptions {
     @Nullable
     Duration hold;
 
+    @Option(
+            names = "--config",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "A further setting, whose first value is its default: " + QueueConfig.HELP + ". May be repeated.")
+    Map<String, String> config = Map.of();
+
     void addTo(NewQueue.Builder queue) {
+        config.forEach(queue::config);
         Optional.ofNullable(lease).ifPresent(queue::lease);
         Optional.ofNullable(attemptsMax).ifPresent(queue::attemptsMax);
         Optional.ofNullable(retryMax).ifPresent(queue::retryMax);
@@ -62,6 +72,7 @@ final class DeliveryOptions {
     }
 
     void addTo(QueueChanges changes) {
+        config.forEach(changes::config);
         Optional.ofNullable(lease).ifPresent(changes::lease);
         Optional.ofNullable(attemptsMax).ifPresent(changes::attemptsMax);
         Optional.ofNullable(retryMax).ifPresent(changes::retryMax);
@@ -78,7 +89,8 @@ final class DeliveryOptions {
                         retry.size() == 1 ? retry.get(0) : base.retryFirst(),
                         Objects.requireNonNullElse(retryMax, base.retryMax()),
                         retry.size() > 1 ? retry : retry.isEmpty() && retryMax == null ? base.retries() : List.of())
-                .withHold(Objects.requireNonNullElse(hold, base.hold()));
+                .withHold(Objects.requireNonNullElse(hold, base.hold()))
+                .withConfig(config);
     }
 
     private void backoff(Consumer<Duration> doubling, Consumer<List<Duration>> explicit) {

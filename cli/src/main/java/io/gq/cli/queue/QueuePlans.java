@@ -79,21 +79,7 @@ public final class QueuePlans {
 
     /** Lists the settings that differ, by their names in JSON output. */
     static Change alteration(QueueDescription queue, UnaryOperator<QueuePolicy> alter) {
-        QueuePolicy policy = alter.apply(new QueuePolicy(
-                        queue.lease(),
-                        queue.attemptsMax(),
-                        queue.retryFirst(),
-                        queue.retryMax(),
-                        queue.deadLetterTopic(),
-                        queue.byKey(),
-                        queue.priorities(),
-                        queue.retries(),
-                        queue.hold(),
-                        queue.jobs(),
-                        queue.limits(),
-                        queue.paused(),
-                        queue.range()))
-                .validated();
+        QueuePolicy policy = alter.apply(queue.policy()).validated();
         if (policy.jobs()) {
             JobTopics.checkName(
                     queue.name(), queue.topic(), message -> new GqException(ErrorCode.INVALID_REQUEST, message));
@@ -115,7 +101,8 @@ public final class QueuePlans {
                 policy.jobs(),
                 policy.limits(),
                 policy.paused(),
-                policy.range()));
+                policy.range(),
+                policy.config()));
         Change change = new Change("alter queue " + queue.name());
         after.forEach((setting, value) -> {
             if (!Objects.equals(value, before.get(setting))) {
@@ -139,6 +126,7 @@ public final class QueuePlans {
                 .withHold(queue.hold())
                 .withLimits(queue.limits())
                 .withRange(queue.range())
+                .withConfig(queue.config())
                 .withDeadLetterTopic(
                         queue.deadLetterTopic().isEmpty() ? queue.name() + "-dead" : queue.deadLetterTopic());
     }

@@ -7,6 +7,7 @@ import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
 import io.gq.core.QueueLimits;
 import io.gq.core.QueueRange;
+import io.gq.core.queue.QueueConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +42,8 @@ final class QueueText {
                 .with("key_rate", queue.limits().keyRate().toString())
                 .with("paused", queue.paused())
                 .with("from_time_ms", queue.range().fromMs().orElse(null))
-                .with("to_time_ms", queue.range().toMs().orElse(null));
+                .with("to_time_ms", queue.range().toMs().orElse(null))
+                .with("config", QueueConfig.withDefaults(queue.config()));
     }
 
     static String of(QueueDescription queue) {
@@ -53,7 +55,7 @@ final class QueueText {
                 + (queue.byKey() ? "; ordered by key" : "")
                 + (queue.priorities() ? "; by priority" : "")
                 + (queue.hold().isZero() ? "" : "; holds records for " + Values.text(queue.hold()))
-                + limits(queue.limits()) + (queue.paused() ? "; PAUSED" : "") + "\n";
+                + limits(queue.limits()) + config(queue) + (queue.paused() ? "; PAUSED" : "") + "\n";
     }
 
     /** Continues a phrase that names the topic. */
@@ -95,6 +97,12 @@ final class QueueText {
             parts.add(limits.keyRate() + " per key");
         }
         return parts.isEmpty() ? "" : "; at most " + String.join(", ", parts);
+    }
+
+    private static String config(QueueDescription queue) {
+        return queue.policy().config().entrySet().stream()
+                .map(setting -> "; " + setting)
+                .collect(Collectors.joining());
     }
 
     private static String retries(QueueDescription queue) {

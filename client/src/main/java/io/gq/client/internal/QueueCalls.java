@@ -5,6 +5,7 @@ import io.gq.client.GqException;
 import io.gq.client.internal.AnyBroker.CallFailed;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.queue.QueueConfig;
 import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.BatchRequest;
 import io.gq.proto.v1.BatchResponse;
@@ -26,6 +27,7 @@ import io.gq.proto.v1.SettleResponse;
 import io.gq.proto.v1.Settlement;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +59,7 @@ public final class QueueCalls {
                     "A queue with a time range",
                     timeout); // an older broker would ignore the range
         }
+        requireFor(request.getConfigMap(), timeout);
         try {
             return anyBroker()
                     .awaitReply(QueuesGrpc.getCreateMethod(), request, timeout)
@@ -92,7 +95,15 @@ public final class QueueCalls {
         }
     }
 
+    /** An older broker would ignore the config. */
+    private void requireFor(Map<String, String> config, Duration timeout) {
+        if (!QueueConfig.withoutDefaults(config).isEmpty()) {
+            require(Feature.QUEUE_CONFIG, "A queue with a config", timeout);
+        }
+    }
+
     public QueueInfo alter(AlterQueueRequest request, Duration timeout) {
+        requireFor(request.getConfigMap(), timeout);
         return anyBroker()
                 .await(
                         runtime.identities()

@@ -3,7 +3,9 @@ package io.gq.client.queue;
 import io.gq.core.QueueLimits;
 import io.gq.core.QueueRange;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The specification of a queue to create; see {@link #builder}. Partitions cannot be added to a topic while one of its
@@ -22,6 +24,7 @@ import java.util.List;
  * @param jobs whether the queue holds jobs
  * @param limits concurrency and rate limits
  * @param range the history that a backfill queue delivers; unless it is {@link QueueRange#NONE}, {@code fromStart} is ignored
+ * @param config further settings by name; see {@link io.gq.core.queue.QueueConfig}
  */
 public record NewQueue(
         String name,
@@ -38,10 +41,48 @@ public record NewQueue(
         Duration hold,
         boolean jobs,
         QueueLimits limits,
-        QueueRange range) {
+        QueueRange range,
+        Map<String, String> config) {
 
     public NewQueue {
         retries = List.copyOf(retries);
+        config = Map.copyOf(config);
+    }
+
+    /** Specifies a queue with the default config. */
+    public NewQueue(
+            String name,
+            String topic,
+            boolean fromStart,
+            Duration lease,
+            int attemptsMax,
+            Duration retryFirst,
+            Duration retryMax,
+            String deadLetterTopic,
+            boolean byKey,
+            boolean priorities,
+            List<Duration> retries,
+            Duration hold,
+            boolean jobs,
+            QueueLimits limits,
+            QueueRange range) {
+        this(
+                name,
+                topic,
+                fromStart,
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                range,
+                Map.of());
     }
 
     /** Specifies a queue without a time range. */
@@ -151,7 +192,8 @@ public record NewQueue(
                 limit,
                 jobs,
                 most,
-                range);
+                range,
+                config);
     }
 
     /** Returns a builder with default settings for a queue over the topic of the same name. */
@@ -176,6 +218,7 @@ public record NewQueue(
         private boolean jobs;
         private QueueLimits limits = QueueLimits.NONE;
         private QueueRange range = QueueRange.NONE;
+        private final Map<String, String> config = new HashMap<>();
 
         private Builder(String name) {
             this.name = name;
@@ -266,6 +309,12 @@ public record NewQueue(
             return this;
         }
 
+        /** Sets one of the {@linkplain io.gq.core.queue.QueueConfig settings by name}. Requires feature level 5. */
+        public Builder config(String setting, String value) {
+            config.put(setting, value);
+            return this;
+        }
+
         public NewQueue build() {
             return new NewQueue(
                     name,
@@ -282,7 +331,8 @@ public record NewQueue(
                     hold,
                     jobs,
                     limits,
-                    range);
+                    range,
+                    config);
         }
     }
 }

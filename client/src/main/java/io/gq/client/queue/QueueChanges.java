@@ -78,6 +78,12 @@ public final class QueueChanges {
         return this;
     }
 
+    /** Sets one of the {@linkplain io.gq.core.queue.QueueConfig settings by name}. Any value but the default requires feature level 5. */
+    public QueueChanges config(String setting, String value) {
+        request.putConfig(setting, value);
+        return this;
+    }
+
     /** Converts the queue to a job queue: enables priorities, and deduplication on its topic for at least a day. */
     public QueueChanges jobs() {
         request.setJobs(true).setPriorities(true);

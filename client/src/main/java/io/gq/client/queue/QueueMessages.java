@@ -36,6 +36,7 @@ final class QueueMessages {
                 .addAllRetryMs(queue.retries().stream().map(Duration::toMillis).toList())
                 .setHoldMs(queue.hold().toMillis())
                 .setJobs(queue.jobs())
+                .putAllConfig(queue.config())
                 .setRunningMax(queue.limits().running())
                 .setRate(queue.limits().rate().toString())
                 .setKeyRunningMax(queue.limits().keyRunning())
@@ -65,7 +66,8 @@ final class QueueMessages {
                 queue.getPaused(),
                 QueueRange.ofMillis(
                         queue.hasFromTimeMs() ? queue.getFromTimeMs() : null,
-                        queue.hasToTimeMs() ? queue.getToTimeMs() : null));
+                        queue.hasToTimeMs() ? queue.getToTimeMs() : null),
+                queue.getConfigMap());
     }
 
     static QueueDepth depth(QueuePartitionDepth depth) {

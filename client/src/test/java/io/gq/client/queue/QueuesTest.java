@@ -7,6 +7,8 @@ import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.fake.FakeCluster;
 import io.gq.core.ErrorCode;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,5 +54,20 @@ class QueuesTest {
         queues.createWithTopic(NewQueue.over("orders", "second"), 1);
 
         assertThat(cluster.queuesFromStart).containsEntry("first", true).containsEntry("second", false);
+    }
+
+    @Test
+    void shouldNotSendAConfigThatAnOlderBrokerWouldIgnore() {
+        cluster.featureLevel(4);
+        NewQueue.Builder queue = NewQueue.builder("orders");
+        List<ThrowingCallable> calls = List.of(
+                () -> queues.create(queue.config("redelivery", "immediate").build()),
+                () -> queues.alter("orders", new QueueChanges().config("redelivery", "immediate")));
+
+        queues.create(queue.config("redelivery", "backoff").build());
+
+        assertThat(calls)
+                .map(call -> catchThrowableOfType(GqException.class, call).getMessage())
+                .allMatch(message -> message.contains("requires feature level 5"));
     }
 }

@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
+import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.gateway.cluster.Failures;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a queue that can be changed. In a request, null keeps a value. */
@@ -22,7 +24,8 @@ record QueueSettings(
         @Nullable String rate,
         @Nullable Integer keyRunningMax,
         @Nullable String keyRate,
-        @Nullable Boolean paused) {
+        @Nullable Boolean paused,
+        @Nullable Map<String, String> config) {
 
     static QueueSettings of(QueuePolicy policy) {
         QueueLimits limits = policy.limits();
@@ -37,7 +40,8 @@ record QueueSettings(
                 limits.rate().toString(),
                 limits.keyRunning(),
                 limits.keyRate().toString(),
-                policy.paused());
+                policy.paused(),
+                QueueConfig.withDefaults(policy.config()));
     }
 
     QueuePolicy applyTo(QueuePolicy policy) {
@@ -59,7 +63,8 @@ record QueueSettings(
                                 : retryMs.stream().map(Duration::ofMillis).toList())
                 .withHold(duration(holdMs, policy.hold()))
                 .withLimits(limits)
-                .withPaused(requireNonNullElse(paused, policy.paused()));
+                .withPaused(requireNonNullElse(paused, policy.paused()))
+                .withConfig(requireNonNullElse(config, Map.of()));
     }
 
     private static Duration duration(@Nullable Long ms, Duration fallback) {

@@ -147,6 +147,7 @@ public final class Wire {
                 .setHoldMs(policy.hold().toMillis())
                 .setJobs(policy.jobs())
                 .setPaused(policy.paused())
+                .putAllConfig(policy.config())
                 .setRunningMax(policy.limits().running())
                 .setRate(policy.limits().rate().toString())
                 .setKeyRunningMax(policy.limits().keyRunning())
@@ -180,7 +181,8 @@ public final class Wire {
                         stored.getPaused(),
                         QueueRange.ofMillis(
                                 stored.hasFromTimeMs() ? stored.getFromTimeMs() : null,
-                                stored.hasToTimeMs() ? stored.getToTimeMs() : null)),
+                                stored.hasToTimeMs() ? stored.getToTimeMs() : null),
+                        stored.getConfigMap()),
                 stored.getShareGroup(),
                 stored.getStartOffsetsMap(),
                 stored.getFormerNamesList());

@@ -215,4 +215,24 @@ class QueueControlTest {
         return new QueueImage(
                 new QueueId(new UUID(1, start)), "share.g.orders", 2, false, POLICY, "g", Map.of(0, start));
     }
+
+    @Test
+    void shouldStoreAConfigOnlyAtItsFeatureLevel() {
+        ClusterImage level5 = with(image.change(1).featureLevel(5).build(), "a");
+        QueueImage queue = level5.queue("a").orElseThrow().queue();
+        QueuePolicy configured = POLICY.withConfig(Map.of("redelivery", "immediate"));
+
+        Proposal created = proposals.createQueue(level5, TopicSpec.named("orders"), "b", true, configured);
+        Proposal altered = proposals.alterQueue(level5, queue, configured);
+
+        assertThat(List.of(created, altered))
+                .allMatch(proposal -> proposal.command().getNeedsFeatureLevel() == 5);
+        assertThat(created.preview().queue("b").orElseThrow().queue().policy()).isEqualTo(configured);
+        assertThat(altered.preview().queue("a").orElseThrow().queue().policy()).isEqualTo(configured);
+        assertThat(proposals
+                        .alterQueue(level5, queue, POLICY.withPaused(true))
+                        .command()
+                        .getNeedsFeatureLevel())
+                .isLessThan(5);
+    }
 }

@@ -7,6 +7,7 @@ import io.gq.core.QueueRange;
 import io.gq.core.Rate;
 import io.gq.core.TopicName;
 import io.gq.core.queue.JobTopics;
+import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.RecordHeader;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +43,7 @@ public final class DocumentReader {
     private static final List<String> QUEUE =
             names("name topic jobs by_key priorities dead_letter_topic lease max_attempts"
                     + " retry_first retry_max retries hold running_max rate key_running_max key_rate from_beginning"
-                    + " from_time to_time paused");
+                    + " from_time to_time paused config");
     private static final List<String> ROUTE =
             names("name source rules all_matches default_target dead_letter_topic from_beginning paused");
     private static final List<String> RULE = names("condition target");
@@ -75,7 +77,7 @@ public final class DocumentReader {
         return new Definitions(
                 fields.flag("partial", false),
                 orNone(fields.list("warnings", item -> Fields.scalar("warnings", item, text -> text))),
-                settings(fields, "topic_defaults"),
+                settings(fields, "topic_defaults", TopicSettings::canonical),
                 section(fields, Kind.TOPIC, DocumentReader::topic, TopicEntry::name),
                 section(fields, Kind.QUEUE, DocumentReader::queue, QueueEntry::name),
                 section(fields, Kind.ROUTE, DocumentReader::route, RouteEntry::name),
@@ -105,14 +107,12 @@ public final class DocumentReader {
         });
     }
 
-    private static Map<String, String> settings(Fields parent, String name) {
+    private static Map<String, String> settings(Fields parent, String name, BinaryOperator<String> canonical) {
         Map<String, String> settings = new TreeMap<>();
         Node node = parent.node(name);
         if (node != null) {
             Fields fields = new Fields(node, name);
-            fields.names()
-                    .forEach(key ->
-                            settings.put(key, fields.required(key, text -> TopicSettings.canonical(key, text))));
+            fields.names().forEach(key -> settings.put(key, fields.required(key, text -> canonical.apply(key, text))));
         }
         return settings;
     }
@@ -123,7 +123,7 @@ public final class DocumentReader {
                 fields.required("name", TopicName::check),
                 fields.count("partitions", 1, 0),
                 fields.count("replicas", 1, 0),
-                settings(fields, "config"));
+                settings(fields, "config", TopicSettings::canonical));
     }
 
     private static QueueEntry queue(Node node) {
@@ -164,7 +164,8 @@ public final class DocumentReader {
                         fields.count("key_running_max", 0, 0),
                         fields.optional("key_rate", Rate::of, Rate.NONE)),
                 false,
-                range(fields));
+                range(fields),
+                settings(fields, "config", QueueConfig::check));
     }
 
     private static QueueRange range(Fields fields) {

@@ -130,6 +130,7 @@ public final class DocumentWriter {
         fields.put("from_time", policy.range().from().map(Instant::toString).orElse(""));
         fields.put("to_time", policy.range().to().map(Instant::toString).orElse(""));
         fields.put("paused", Boolean.TRUE.equals(queue.paused()));
+        fields.put("config", policy.config());
         return fields;
     }
 

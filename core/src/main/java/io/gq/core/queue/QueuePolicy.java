@@ -5,7 +5,9 @@ import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
 import io.gq.core.QueueRange;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -23,6 +25,7 @@ import java.util.function.Consumer;
  * @param jobs whether the queue holds jobs
  * @param paused whether delivery is suspended
  * @param range the history that a backfill queue delivers; fixed when the queue is created
+ * @param config the settings of {@link QueueConfig} that differ from their defaults
  */
 public record QueuePolicy(
         Duration lease,
@@ -37,7 +40,8 @@ public record QueuePolicy(
         boolean jobs,
         QueueLimits limits,
         boolean paused,
-        QueueRange range) {
+        QueueRange range,
+        Map<String, String> config) {
 
     /** The longest backoff or delay. */
     public static final Duration DELAY_MAX = Duration.ofDays(365);
@@ -62,6 +66,39 @@ public record QueuePolicy(
 
     public QueuePolicy {
         retries = List.copyOf(retries);
+        config = QueueConfig.withoutDefaults(config);
+    }
+
+    /** Describes a queue with the default config. */
+    public QueuePolicy(
+            Duration lease,
+            int attemptsMax,
+            Duration retryFirst,
+            Duration retryMax,
+            String deadLetterTopic,
+            boolean byKey,
+            boolean priorities,
+            List<Duration> retries,
+            Duration hold,
+            boolean jobs,
+            QueueLimits limits,
+            boolean paused,
+            QueueRange range) {
+        this(
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                paused,
+                range,
+                Map.of());
     }
 
     /** Describes a queue without a time range. */
@@ -113,6 +150,7 @@ public record QueuePolicy(
         if (attemptsMax < 1 || attemptsMax > ATTEMPTS_MAX) {
             throw invalid("attempts_max", Integer.toString(attemptsMax), "1 to " + ATTEMPTS_MAX);
         }
+        config.forEach(QueueConfig::check);
         if (byKey && limits.keys()) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,
@@ -182,6 +220,11 @@ public record QueuePolicy(
         return copy(draft -> draft.range = newRange);
     }
 
+    /** Changes the named settings of the config, and keeps the others. */
+    public QueuePolicy withConfig(Map<String, String> changes) {
+        return copy(draft -> draft.config.putAll(changes));
+    }
+
     private QueuePolicy copy(Consumer<Draft> change) {
         Draft draft = new Draft();
         change.accept(draft);
@@ -198,7 +241,8 @@ public record QueuePolicy(
                 draft.jobs,
                 draft.limits,
                 draft.paused,
-                draft.range);
+                draft.range,
+                draft.config);
     }
 
     /** The components of a copy, which start with the values of the original. */
@@ -216,5 +260,6 @@ public record QueuePolicy(
         QueueLimits limits = limits();
         boolean paused = paused();
         QueueRange range = range();
+        Map<String, String> config = new HashMap<>(config());
     }
 }

@@ -1,5 +1,6 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.core.queue.QueueConfig;
 import io.gq.partition.state.queue.Delivery;
 import io.gq.partition.state.queue.Lease;
 import io.gq.partition.state.queue.OffsetRange;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
 /**
  * Decides what an expired lease means. The worker may have crashed on one of its records, but the others must not pay for that. So they all
  * become suspects, which workers process one at a time, and only a suspect, or a record that the worker held alone, loses an attempt.
- * Used by one thread at a time.
+ * With immediate redelivery, every record loses one instead. Used by one thread at a time.
  */
 final class LeaseExpiry {
 
@@ -42,6 +43,10 @@ final class LeaseExpiry {
         if (expired.isEmpty()) {
             return;
         }
+        if (QueueConfig.redeliversImmediately(draft.queue.policy().config())) {
+            failEach(expired, draft);
+            return;
+        }
         QueueView queue = draft.view();
         accompaniedTokens
                 .keySet()
@@ -55,6 +60,16 @@ final class LeaseExpiry {
             }
             draft.add(step(lease, held.get(lease.worker()), draft));
             records += lease.size();
+        }
+    }
+
+    /** Names each lease's own token, because replicas turn {@link QueueStep#EXPIRED} into suspicion. */
+    private static void failEach(List<Lease> expired, EntryDraft draft) {
+        for (Lease lease : expired) {
+            for (long offset = lease.from(); offset < lease.to() && draft.hasCapacity(); offset++) {
+                Delivery delivery = Objects.requireNonNull(draft.view().delivery(offset, LEASED));
+                draft.add(draft.failure(offset, delivery, lease.token(), Duration.ZERO, CAUSE));
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.record.BrokerHeaders;
 import java.util.List;
@@ -30,6 +31,9 @@ record RecordOptions(long timestampMs, BrokerHeaders headers) {
     long backoffMs(int failures, QueuePolicy policy, RandomGenerator random) {
         if (!headers.retryMs().isEmpty()) {
             return nth(headers.retryMs(), failures);
+        }
+        if (QueueConfig.redeliversImmediately(policy.config())) {
+            return 0;
         }
         double doubledMs = policy.retryFirst().toMillis() * Math.pow(2, Math.min(DOUBLINGS_MAX, failures - 1));
         double backoffMs = policy.retries().isEmpty()

@@ -1,6 +1,6 @@
 import { api } from '../../lib/api.js';
 import { cli } from '../../lib/cli.js';
-import { exactDuration, parseDuration } from '../../lib/format.js';
+import { exactDuration, parseDuration, words } from '../../lib/format.js';
 import { openAction } from '../../ui/action.js';
 
 /** @param {string} text */
@@ -32,13 +32,17 @@ export function alterQueue({ name, id, settings: now }) {
     ['key-rate', 'Rate per key', now.key_rate || 'none', (text) => ({ key_rate: parseRate(text) })],
     ['hold', 'Maximum age', exactDuration(now.hold_ms), (text) => ({ hold_ms: parseDuration(text) })],
   ];
+  const config = Object.entries(now.config ?? {});
+  /** @param {Record<string, string>} values */
+  const editedConfig = (values) =>
+    config.filter(([key, value]) => values[key] !== value).map(([key]) => [key, values[key] ?? '']);
   /** Only these are sent, so that a concurrent change of another setting survives. @param {Record<string, string>} values */
   const edited = (values) => settings.filter(([option, , value]) => values[option] !== String(value));
   openAction({
     title: `Change queue ${name}`,
     about: 'Workers need no restart. Write times as 30s and rates as 100/s. A limit of 0 or none is unlimited.',
     fields: Object.fromEntries(
-      settings.map(([option, label, value]) => [
+      [...settings, ...config.map(([key, value]) => [key, words(key), value])].map(([option, label, value]) => [
         option,
         {
           label,
@@ -53,10 +57,11 @@ export function alterQueue({ name, id, settings: now }) {
       cli(
         'gq-admin alter-queue',
         [name],
-        Object.fromEntries(edited(values).map(([option]) => [option, values[option]])),
+        { ...Object.fromEntries(edited(values).map(([option]) => [option, values[option]])), config: editedConfig(values).map((setting) => setting.join('=')) },
       ),
     async run(values) {
       const changes = edited(values).map(([option, , , parse]) => parse(values[option] ?? ''));
+      if (editedConfig(values).length) changes.push({ config: Object.fromEntries(editedConfig(values)) });
       await api('patch', '/queues/{queue}', { queue: name, expected_id: id }, Object.assign({}, ...changes));
       return `Changed queue ${name}.`;
     },

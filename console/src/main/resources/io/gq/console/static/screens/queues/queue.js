@@ -1,5 +1,5 @@
 import { cli } from '../../lib/cli.js';
-import { count, dateTime, duration, NONE, relative } from '../../lib/format.js';
+import { count, dateTime, duration, NONE, relative, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { href, route } from '../../lib/router.js';
 import { actionButton } from '../../ui/action.js';
@@ -63,6 +63,7 @@ function queueSettings(queue) {
     Rate: settings.rate || 'Unlimited',
     'Concurrency per key': settings.key_running_max || 'Unlimited',
     'Rate per key': settings.key_rate || 'Unlimited',
+    ...Object.fromEntries(Object.entries(settings.config ?? {}).map(([key, value]) => [words(key), words(value)])),
   });
   return panel('Settings', content, [
     actionButton('Edit settings', () => alterQueue(queue)),
