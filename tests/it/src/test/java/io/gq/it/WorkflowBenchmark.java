@@ -205,12 +205,15 @@ class WorkflowBenchmark {
         }
     }
 
+    /** The other queue is as new, and has completed as many jobs as wait in this one. */
     private static void compareRates(JobQueue crowded, String awaited) {
+        JobQueue other = client.jobs("without-" + awaited).create(6);
+        run(other, "plain", WAITING, 256, job -> "");
         report(
                 "jobs per second in another queue and beside the jobs that wait for " + awaited,
                 pairs(
-                        Duration.ZERO,
-                        () -> seconds(() -> run(quiet, "plain", JOBS, 8, job -> "")),
+                        WARM_UP.dividedBy(2),
+                        () -> seconds(() -> run(other, "plain", JOBS, 8, job -> "")),
                         () -> seconds(() -> run(crowded, "plain", JOBS, 8, job -> ""))),
                 time -> JOBS / time);
     }
