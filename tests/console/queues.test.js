@@ -28,7 +28,10 @@ essential('a queue is created, changed, paused, purged and deleted', async () =>
   await page.getByRole('button', { name: /^Copy command.*acknowledges the whole backlog/ }).waitFor();
   await click('Edit settings');
   await fill({ Lease: '2m', Rate: '50/s', 'Retry backoff': '1s,1m', Redelivery: 'immediate' });
-  assert.equal(await shownCommand(), 'gq-admin alter-queue shipments --lease 2m --retry 1s,1m --rate 50/s --config redelivery=immediate');
+  assert.equal(
+    await shownCommand(),
+    'gq-admin alter-queue shipments --lease 2m --retry 1s,1m --rate 50/s --config redelivery=immediate',
+  );
   await submit('Change queue shipments');
   await click('Pause');
   await submit('Pause queue shipments');

@@ -54,11 +54,10 @@ export function alterQueue({ name, id, settings: now }) {
       ]),
     ),
     command: (values) =>
-      cli(
-        'gq-admin alter-queue',
-        [name],
-        { ...Object.fromEntries(edited(values).map(([option]) => [option, values[option]])), config: editedConfig(values).map((setting) => setting.join('=')) },
-      ),
+      cli('gq-admin alter-queue', [name], {
+        ...Object.fromEntries(edited(values).map(([option]) => [option, values[option]])),
+        config: editedConfig(values).map((setting) => setting.join('=')),
+      }),
     async run(values) {
       const changes = edited(values).map(([option, , , parse]) => parse(values[option] ?? ''));
       if (editedConfig(values).length) changes.push({ config: Object.fromEntries(editedConfig(values)) });
