@@ -58,8 +58,7 @@ final class DeliveryOptions {
     @Option(
             names = "--config",
             paramLabel = "KEY=VALUE",
-            description =
-                    "A further setting, whose first value is its default: " + QueueConfig.HELP + ". May be repeated.")
+            description = "A queue setting. May be repeated. " + QueueConfig.HELP)
     Map<String, String> config = Map.of();
 
     void addTo(NewQueue.Builder queue) {

@@ -17,7 +17,8 @@ public final class QueueConfig {
     public static final String REDELIVERY = "redelivery";
 
     /** Completes the help of a command's option. */
-    public static final String HELP = "redelivery=backoff|immediate";
+    public static final String HELP =
+            "redelivery=backoff (the default) waits before retrying a failed record, and redelivery=immediate does not.";
 
     private static final String IMMEDIATE = "immediate";
     private static final int SHOWN_MAX = 64;
