@@ -108,10 +108,10 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
     }
 
     @Override
-    public List<CompletableFuture<StepRequest.Saved>> saveSteps(
-            Principal principal, String queue, List<StepRequest> requests) {
+    public Saves saveSteps(
+            Principal principal, String queue, List<StepRequest> requests, List<Settlement> settlements) {
         checkRead(principal, queue);
-        return service.saveSteps(principal, queue, requests);
+        return service.saveSteps(principal, queue, requests, settlements);
     }
 
     @Override

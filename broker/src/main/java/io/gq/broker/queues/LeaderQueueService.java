@@ -192,7 +192,12 @@ final class LeaderQueueService implements QueueService {
         @Override
         public CompletableFuture<List<@Nullable BrokerException>> settle(
                 List<Settlement> settlements, boolean deferrable) {
-            return new SettleCall(queues, queue, settlements, deferrable).start();
+            return new SettleCall(
+                            queues,
+                            queue,
+                            settlements,
+                            (led, part) -> led.leader().settle(part, deferrable && led.ticksOften()))
+                    .start();
         }
     }
 
@@ -212,15 +217,28 @@ final class LeaderQueueService implements QueueService {
             principal.requireExpected(placed.topic().identity());
             principal.requireExpected(image.identity());
         }
-        return new SettleCall(queues, image, settlements, false).start();
+        return new SettleCall(
+                        queues, image, settlements, (led, part) -> led.leader().settle(part))
+                .start();
     }
 
     @Override
-    public List<CompletableFuture<StepRequest.Saved>> saveSteps(
-            Principal principal, String queue, List<StepRequest> requests) {
+    public Saves saveSteps(
+            Principal principal, String queue, List<StepRequest> requests, List<Settlement> settlements) {
         QueueChecks.feature(env.images(), Feature.WORKFLOWS, "a step of a job");
         QueueImage image = queues.require(queue).queue();
-        return StepCalls.save(requests, partition -> queues.serving(image, partition));
+        QueueChecks.steps(requests);
+        List<QueueLeader> settling = new ArrayList<>();
+        var settled = new SettleCall(queues, image, settlements, (led, part) -> {
+                    settling.add(led.leader());
+                    return led.leader().settleInNextEntry(part);
+                })
+                .start();
+        try {
+            return new Saves(StepCalls.save(requests, partition -> queues.serving(image, partition)), settled);
+        } finally {
+            settling.forEach(QueueLeader::flush); // for the partitions without steps
+        }
     }
 
     @Override

@@ -131,8 +131,11 @@ final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
     public void saveSteps(SaveStepsRequest request, StreamObserver<SaveStepsResponse> out) {
         Answers.respond(
                 out,
-                caller -> StepMessages.saved(
-                        queues.saveSteps(caller, request.getQueue(), StepMessages.requests(request))));
+                caller -> StepMessages.saved(queues.saveSteps(
+                        caller,
+                        request.getQueue(),
+                        StepMessages.requests(request),
+                        QueueRequests.settlements(request.getSettlementsList()))));
     }
 
     @Override

@@ -21,14 +21,19 @@ final class SettleCall {
     private final LedQueues queues;
     private final QueueImage queue;
     private final List<Settlement> settlements;
-    private final boolean deferrable;
+    private final Submitter submitter;
     private final @Nullable BrokerException[] failures;
 
-    SettleCall(LedQueues queues, QueueImage queue, List<Settlement> settlements, boolean deferrable) {
+    /** Passes one partition's settlements to its leader, before {@link #start} returns. */
+    interface Submitter {
+        CompletableFuture<List<List<OffsetRange>>> submit(LedQueue led, List<Settlement> settlements);
+    }
+
+    SettleCall(LedQueues queues, QueueImage queue, List<Settlement> settlements, Submitter submitter) {
         this.queues = queues;
         this.queue = queue;
         this.settlements = settlements;
-        this.deferrable = deferrable;
+        this.submitter = submitter;
         this.failures = new BrokerException[settlements.size()];
     }
 
@@ -53,8 +58,9 @@ final class SettleCall {
     private CompletableFuture<?> settle(int partition, List<Integer> indexes) {
         CompletableFuture<List<List<OffsetRange>>> call;
         try {
-            LedQueue led = queues.serving(queue, partition);
-            call = led.leader().settle(indexes.stream().map(settlements::get).toList(), deferrable && led.ticksOften());
+            call = submitter.submit(
+                    queues.serving(queue, partition),
+                    indexes.stream().map(settlements::get).toList());
         } catch (BrokerException e) {
             if (e.code() == ErrorCode.DRY_RUN_PASSED) {
                 throw e; // it is the outcome of the request, and not of one settlement

@@ -25,7 +25,6 @@ final class StepCalls {
     /** Returns a result for each request. Each succeeds or fails on its own. */
     static List<CompletableFuture<StepRequest.Saved>> save(
             List<StepRequest> requests, IntFunction<LedQueue> partitions) {
-        QueueChecks.steps(requests);
         Map<Integer, CompletableFuture<StepRequest.Saved>> results = new TreeMap<>();
         Map<Integer, List<Integer>> byPartition = new TreeMap<>();
         for (int i = 0; i < requests.size(); i++) {

@@ -6,6 +6,7 @@ import io.gq.core.queue.JobSignal;
 import io.gq.core.queue.JobStep;
 import io.gq.core.queue.StepRequest;
 import io.gq.core.queue.StepValue;
+import io.gq.core.service.QueueService;
 import io.gq.proto.v1.SaveStepsRequest;
 import io.gq.proto.v1.SaveStepsResponse;
 import io.gq.proto.v1.SavedStep;
@@ -57,8 +58,8 @@ final class StepMessages {
                 new StepValue(request.getValue(), request.getTextValue()));
     }
 
-    static CompletableFuture<SaveStepsResponse> saved(List<CompletableFuture<StepRequest.Saved>> results) {
-        List<CompletableFuture<SavedStep>> messages = results.stream()
+    static CompletableFuture<SaveStepsResponse> saved(QueueService.Saves saves) {
+        List<CompletableFuture<SavedStep>> messages = saves.steps().stream()
                 .map(result -> result.handle((saved, failure) -> failure == null
                         ? SavedStep.newBuilder()
                                 .setStep(step(saved.step()))
@@ -69,10 +70,14 @@ final class StepMessages {
                                 .build()))
                 .toList();
         return CompletableFuture.allOf(messages.toArray(CompletableFuture[]::new))
-                .thenApply(done -> SaveStepsResponse.newBuilder()
-                        .addAllSteps(
-                                messages.stream().map(CompletableFuture::join).toList())
-                        .build());
+                .thenCombine(
+                        saves.settled(),
+                        (done, settled) -> SaveStepsResponse.newBuilder()
+                                .setSettled(QueueResponses.settled(settled))
+                                .addAllSteps(messages.stream()
+                                        .map(CompletableFuture::join)
+                                        .toList())
+                                .build());
     }
 
     static io.gq.proto.v1.JobStep step(JobStep step) {

@@ -110,9 +110,9 @@ final class FakeQueues implements QueueService {
     }
 
     @Override
-    public List<CompletableFuture<StepRequest.Saved>> saveSteps(
-            Principal principal, String queue, List<StepRequest> requests) {
-        return List.of(unknown(queue));
+    public Saves saveSteps(
+            Principal principal, String queue, List<StepRequest> requests, List<Settlement> settlements) {
+        return new Saves(List.of(unknown(queue)), settle(principal, queue, settlements));
     }
 
     @Override

@@ -25,6 +25,9 @@ final class Lease {
 
     long startedAt;
 
+    /** When the handler started, or continued after its last step. Needs no monitor. */
+    volatile long continuedAt;
+
     Lease(long token, Duration duration, Isolation isolation, long requestedAt, long receivedAt) {
         this.token = token;
         this.duration = duration;

@@ -96,8 +96,8 @@ final class Leases implements LeaseRequests.Listener {
     /** @param prefetch as for {@link PrefetchSize} */
     Leases(QueueSource source, QueueCalls calls, int prefetch, int concurrency) {
         this.source = source;
-        this.settlements = new Settlements(source, calls);
-        this.steps = new StepSaves(source);
+        this.settlements = new Settlements(source, calls, this::stepsLinger);
+        this.steps = new StepSaves(source, settlements);
         this.prefetch = new PrefetchSize(prefetch, source.jobs(), source.now());
         this.concurrency = concurrency;
         this.readErrors = new ReadErrors(source.queue());
@@ -131,6 +131,7 @@ final class Leases implements LeaseRequests.Listener {
         QueueRecord next = capacity() > 0 ? select(now) : null;
         if (next != null) {
             next.lease().startedAt = now;
+            next.lease().continuedAt = now;
             running.add(next);
         }
         replenish();
@@ -156,6 +157,7 @@ final class Leases implements LeaseRequests.Listener {
         boolean blocked = capacity() == 0 || exclusive();
         boolean freed = running.remove(record);
         if (freed) {
+            steps.finished(record);
             startCheck.finished(record.lease(), blocked, source.now());
         }
         return freed;
@@ -399,6 +401,10 @@ final class Leases implements LeaseRequests.Listener {
             }
         });
         return extended;
+    }
+
+    private boolean stepsLinger() {
+        return steps.lingers();
     }
 
     StepRequest.Saved save(QueueRecord record, StepRequest step) throws InterruptedException {

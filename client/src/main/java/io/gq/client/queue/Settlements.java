@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the application ignores the results of its acknowledgements, they are sent as deferrable: the broker commits
  * them with its next append. Such requests take longer, so several may be in flight.
+ *
+ * <p>While the worker's steps {@linkplain StepLinger linger}, settlements wait too, and then travel in the steps' requests.
  */
 final class Settlements {
 
@@ -61,6 +65,7 @@ final class Settlements {
 
     private final QueueSource source;
     private final QueueCalls calls;
+    private final BooleanSupplier stepsLinger;
     private final Retry retry;
 
     @GuardedBy("this")
@@ -178,7 +183,14 @@ final class Settlements {
         }
     }
 
-    Settlements(QueueSource source, QueueCalls calls) {
+    /** Settlements that another request carries. Its sender passes on their result, or the request's failure, on the client's loop. */
+    record Carried(List<Settlement> settlements, BiConsumer<@Nullable SettleResponse, @Nullable Throwable> responded) {
+        static final Carried NONE = new Carried(List.of(), (response, failure) -> {});
+    }
+
+    /** @param stepsLinger whenever it is true, {@link #sendWithSteps} must follow */
+    Settlements(QueueSource source, QueueCalls calls, BooleanSupplier stepsLinger) {
+        this.stepsLinger = stepsLinger;
         this.source = source;
         this.calls = calls;
         this.retry = new Retry(source.runtime().loop(), source.runtime().newBackoff(), this::sendAll);
@@ -333,12 +345,41 @@ final class Settlements {
     }
 
     private void send() {
+        synchronized (this) {
+            sending = false;
+        }
+        if (!stepsLinger.getAsBoolean()) {
+            take().forEach(this::send);
+        }
+    }
+
+    /** Returns the settlements for the brokers that are about to receive steps, and sends those for the others. */
+    Map<BrokerAddress, Carried> sendWithSteps(Set<BrokerAddress> brokers) {
+        Map<BrokerAddress, Carried> carried = new HashMap<>();
+        take().forEach((leader, pending) -> {
+            if (brokers.contains(leader)) {
+                carried.put(leader, carry(leader, pending));
+            } else {
+                send(leader, pending);
+            }
+        });
+        return carried;
+    }
+
+    private synchronized Carried carry(BrokerAddress leader, List<Pending> pending) {
+        busy.add(leader);
+        return new Carried(
+                pending.stream().map(Pending::toProto).toList(),
+                (response, failure) -> responded(leader, pending, false, response, failure));
+    }
+
+    /** Removes the settlements that can be sent now, and fails those that have waited too long for a leader. */
+    private Map<BrokerAddress, List<Pending>> take() {
         Map<BrokerAddress, List<Pending>> byBroker = new HashMap<>();
         Map<BrokerAddress, Integer> texts = new HashMap<>();
         List<Pending> late = new ArrayList<>();
         boolean leaderless = false;
         synchronized (this) {
-            sending = false;
             List<Pending> left = new ArrayList<>();
             boolean deferrable = waiting.stream().allMatch(this::isDeferrable);
             for (Pending pending : waiting) {
@@ -360,7 +401,6 @@ final class Settlements {
             waiting.clear();
             waiting.addAll(left);
         }
-        byBroker.forEach(this::send);
         late.forEach(pending -> pending.complete(
                 new GqException(
                         ErrorCode.LEADER_NOT_AVAILABLE,
@@ -369,6 +409,7 @@ final class Settlements {
         if (leaderless) {
             backOff();
         }
+        return byBroker;
     }
 
     private boolean isDeferrable(Pending pending) {

@@ -28,23 +28,35 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the steps of a worker's jobs to the partition leaders. One request is in flight to each broker, and steps that are submitted
- * meanwhile share the next one. Transient failures are retried for the duration of the lease. Thread-safe: all state belongs to the
- * client's loop.
+ * meanwhile share the next one, which may {@linkplain StepLinger linger}. Transient failures are retried for the duration of the lease.
+ * Thread-safe: all state belongs to the client's loop.
  */
 final class StepSaves {
 
     private static final int STEPS_MAX = 1_000;
-    /** With one more step, a request stays within a broker's limit. */
+    /** With one more step and the settlements, a request stays within a broker's limit. */
     private static final int BYTES_MAX = 256 << 10;
 
+    /** A handler that reached its step this quickly will probably reach the next one before a request could complete. */
+    private static final long QUICK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private final QueueSource source;
+    private final Settlements settlements;
+    private final StepLinger<QueueRecord> linger;
     private final Retry retry;
     private final List<Pending> waiting = new ArrayList<>();
     private final List<Pending> backingOff = new ArrayList<>();
     private final Set<BrokerAddress> busy = new HashSet<>();
 
+    /** Whether a broker has responded. During an upgrade, requests are rejected as a whole, and must not carry settlements. */
+    private boolean supported;
+
     private record Pending(
-            QueueRecord record, StepToSave step, long deadline, CompletableFuture<StepRequest.Saved> saved) {}
+            QueueRecord record,
+            StepToSave step,
+            boolean quick,
+            long deadline,
+            CompletableFuture<StepRequest.Saved> saved) {}
 
     /** The steps of one request. */
     private static final class Batch {
@@ -60,8 +72,10 @@ final class StepSaves {
         }
     }
 
-    StepSaves(QueueSource source) {
+    StepSaves(QueueSource source, Settlements settlements) {
         this.source = source;
+        this.settlements = settlements;
+        this.linger = new StepLinger<>(source.runtime().loop(), source::now, this::send);
         this.retry = new Retry(source.runtime().loop(), source.runtime().newBackoff(), () -> {
             waiting.addAll(0, backingOff);
             backingOff.clear();
@@ -71,12 +85,39 @@ final class StepSaves {
 
     /** Waits for the response, and must not be called on the loop. */
     StepRequest.Saved save(QueueRecord record, StepRequest step) throws InterruptedException {
-        long deadline = source.now() + record.lease().duration.toNanos();
-        Pending pending = new Pending(record, StepMessages.toSave(step), deadline, new CompletableFuture<>());
+        Lease lease = record.lease();
+        long now = source.now();
+        Pending pending = new Pending(
+                record,
+                StepMessages.toSave(step),
+                now - lease.continuedAt < QUICK_NS,
+                now + lease.duration.toNanos(),
+                new CompletableFuture<>());
         source.runtime().loop().execute(() -> {
             waiting.add(pending);
+            linger.remove(record);
             send();
         });
+        StepRequest.Saved saved = await(pending);
+        lease.continuedAt = source.now();
+        return saved;
+    }
+
+    /** The record's handler has ended, so no request need wait for its next step. */
+    void finished(QueueRecord record) {
+        if (linger.awaits(record)) {
+            source.runtime().loop().execute(() -> {
+                linger.remove(record);
+                send();
+            });
+        }
+    }
+
+    boolean lingers() {
+        return linger.isActive();
+    }
+
+    private StepRequest.Saved await(Pending pending) throws InterruptedException {
         while (true) {
             try {
                 return pending.saved().get(1, TimeUnit.SECONDS);
@@ -91,6 +132,9 @@ final class StepSaves {
     }
 
     private void send() {
+        if (linger.isActive()) {
+            return;
+        }
         Map<BrokerAddress, Batch> batches = new HashMap<>();
         List<Pending> all = List.copyOf(waiting);
         waiting.clear();
@@ -110,12 +154,17 @@ final class StepSaves {
                 waiting.add(pending);
             }
         }
-        batches.forEach((leader, batch) -> send(leader, batch.steps));
+        Map<BrokerAddress, Settlements.Carried> carried =
+                settlements.sendWithSteps(supported ? batches.keySet() : Set.of());
+        batches.forEach(
+                (leader, batch) -> send(leader, batch.steps, carried.getOrDefault(leader, Settlements.Carried.NONE)));
     }
 
-    private void send(BrokerAddress leader, List<Pending> steps) {
+    private void send(BrokerAddress leader, List<Pending> steps, Settlements.Carried carried) {
         busy.add(leader);
-        SaveStepsRequest.Builder request = SaveStepsRequest.newBuilder().setQueue(source.queue());
+        steps.stream().filter(Pending::quick).forEach(pending -> linger.add(pending.record()));
+        SaveStepsRequest.Builder request =
+                SaveStepsRequest.newBuilder().setQueue(source.queue()).addAllSettlements(carried.settlements());
         steps.forEach(pending -> request.addSteps(pending.step()));
         Futures.whenDone(
                 LeaderCalls.at(
@@ -124,8 +173,10 @@ final class StepSaves {
                         QueuesGrpc.getSaveStepsMethod(),
                         request.build(),
                         source.runtime().config().requestTimeout()),
-                (response, failure) ->
-                        source.runtime().loop().execute(() -> responded(leader, steps, response, failure)));
+                (response, failure) -> source.runtime().loop().execute(() -> {
+                    carried.responded().accept(response == null ? null : response.getSettled(), failure);
+                    responded(leader, steps, response, failure);
+                }));
     }
 
     private void responded(
@@ -134,6 +185,7 @@ final class StepSaves {
             @Nullable SaveStepsResponse response,
             @Nullable Throwable failure) {
         busy.remove(leader);
+        supported |= response != null;
         for (int i = 0; i < steps.size(); i++) {
             Pending pending = steps.get(i);
             SavedStep saved = response == null || i >= response.getStepsCount()
@@ -153,10 +205,14 @@ final class StepSaves {
         if (backingOff.isEmpty()) {
             retry.succeeded();
         }
+        if (busy.isEmpty()) {
+            linger.responded();
+        }
         send();
     }
 
     private void failed(Pending pending, GqException reason) {
+        linger.remove(pending.record());
         if (Settlements.isTransient(reason) && pending.deadline() - source.now() > 0) {
             backingOff.add(pending);
             source.runtime().metadata().requestRefresh();

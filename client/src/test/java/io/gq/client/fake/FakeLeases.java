@@ -201,6 +201,11 @@ public final class FakeLeases {
         out.onCompleted();
     }
 
+    synchronized SettleResponse apply(List<Settlement> request) {
+        settlements.addAll(request);
+        return result(request);
+    }
+
     private SettleResponse result(List<Settlement> request) {
         SettleResponse.Builder response = SettleResponse.newBuilder();
         for (Settlement one : request) {

@@ -118,7 +118,7 @@ final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void saveSteps(SaveStepsRequest q, StreamObserver<SaveStepsResponse> out) {
-        cluster.steps().save(q, out);
+        cluster.steps().save(q, out, cluster.leases());
     }
 
     @Override

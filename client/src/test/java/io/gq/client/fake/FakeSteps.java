@@ -20,7 +20,7 @@ public final class FakeSteps {
 
     private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
 
-    public record Call(SaveStepsRequest request, StreamObserver<SaveStepsResponse> out) {
+    public record Call(SaveStepsRequest request, StreamObserver<SaveStepsResponse> out, FakeLeases leases) {
 
         /** Reports each step as completed, with a value that is derived from the one that was sent. */
         public void complete(UnaryOperator<String> stored) {
@@ -49,13 +49,14 @@ public final class FakeSteps {
         }
 
         private void respond(SaveStepsResponse.Builder response) {
+            response.setSettled(leases.apply(request.getSettlementsList()));
             out.onNext(response.build());
             out.onCompleted();
         }
     }
 
-    void save(SaveStepsRequest request, StreamObserver<SaveStepsResponse> out) {
-        calls.add(new Call(request, out));
+    void save(SaveStepsRequest request, StreamObserver<SaveStepsResponse> out, FakeLeases leases) {
+        calls.add(new Call(request, out, leases));
     }
 
     public Call next() throws InterruptedException {

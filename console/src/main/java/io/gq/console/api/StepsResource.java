@@ -146,7 +146,9 @@ final class StepsResource {
                 .saveSteps(
                         principal,
                         request.queue(),
-                        request.steps().stream().map(Save::request).toList())
+                        request.steps().stream().map(Save::request).toList(),
+                        List.of())
+                .steps()
                 .stream()
                 .map(result -> result.handle((saved, failure) -> failure == null
                         ? new Outcome(null, StepView.of(saved.step()), saved.attempts() + 1)

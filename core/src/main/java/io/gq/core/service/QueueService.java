@@ -98,9 +98,17 @@ public interface QueueService {
     /**
      * Stores steps of leased jobs. Needs feature level 5, and is safe to repeat.
      *
-     * @return a result for each request, which may fail with LEASE_LOST, STEP_LIMIT_EXCEEDED or NOT_LEADER
+     * @param settlements are applied before the steps, and share their entries
      */
-    List<CompletableFuture<StepRequest.Saved>> saveSteps(Principal principal, String queue, List<StepRequest> requests);
+    Saves saveSteps(Principal principal, String queue, List<StepRequest> requests, List<Settlement> settlements);
+
+    /**
+     * @param steps a result for each request, which may fail with LEASE_LOST, STEP_LIMIT_EXCEEDED or NOT_LEADER
+     * @param settled as for {@link #settle}
+     */
+    record Saves(
+            List<CompletableFuture<StepRequest.Saved>> steps,
+            CompletableFuture<List<@Nullable BrokerException>> settled) {}
 
     /**
      * Stores a signal for a job, and resumes the job if it waits for it. Needs feature level 5, and is safe to repeat. Fails with

@@ -230,6 +230,23 @@ class JobStepsTest {
     }
 
     @Test
+    void shouldSettleOtherJobsInTheEntryOfAStep() {
+        Leased ending = flows.start("ending");
+        Leased renewed = flows.start("renewed");
+        Leased stepping = flows.start("stepping");
+        int entries = direct.group.log.size();
+
+        var settled = direct.queue.settleInNextEntry(List.of(
+                DirectQueue.settlement(Settlement.Kind.ACKNOWLEDGE, DirectQueue.range(ending), ending.token(), ""),
+                DirectQueue.settlement(Settlement.Kind.EXTEND, DirectQueue.range(renewed), renewed.token(), "")));
+        flows.step(stepping, "s", "value");
+        direct.queue.flush();
+
+        assertThat(settled).isCompletedWithValue(List.of(List.of(), List.of()));
+        assertThat(direct.group.log).hasSize(entries + 1);
+    }
+
+    @Test
     void shouldEndOnlyASleepWhenAJobIsRunNow() {
         flows.park(flows.start("approval"), Kind.SIGNAL, "s", WEEK);
         Leased parent = flows.start("parent");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.client.GqClient;
+import io.gq.client.jobs.NewJob;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
@@ -35,8 +37,13 @@ import io.gq.proto.v1.QueueWorkersRequest;
 import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.ResolveDeadLettersRequest;
 import io.gq.proto.v1.ResolveDeadLettersResponse;
+import io.gq.proto.v1.SaveStepsRequest;
+import io.gq.proto.v1.SaveStepsResponse;
 import io.gq.proto.v1.SettleRequest;
+import io.gq.proto.v1.Settlement;
 import io.gq.proto.v1.SettlementKind;
+import io.gq.proto.v1.StepKind;
+import io.gq.proto.v1.StepToSave;
 import io.gq.proto.v1.WorkCredit;
 import io.gq.proto.v1.WorkRequest;
 import io.gq.proto.v1.WorkResponse;
@@ -105,6 +112,43 @@ class QueueProtocolTest {
                         .build());
         assertThat(page.getQueuesList()).extracting(QueueInfo::getName).containsExactly("prompt-2", "prompt-3");
         assertThat(page.getMore()).isTrue();
+    }
+
+    @Test
+    void shouldApplySettlementsBeforeTheStepsOfTheirRequest() {
+        try (GqClient sdk = cluster.connect()) {
+            sdk.jobs("carried").create(1).enqueueAll(List.of(NewJob.ofText("a", ""), NewJob.ofText("b", "")));
+        }
+        int leader = topics.leader("carried", 0).node();
+        long token = lease(leader, "carried", 10_000).get(0).getToken();
+        StepToSave.Builder step = StepToSave.newBuilder()
+                .setKind(StepKind.STEP_KIND_STEP)
+                .setName("s")
+                .setToken(token);
+        Settlement.Builder acknowledge = Settlement.newBuilder()
+                .setKind(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE)
+                .setToken(token);
+        SaveStepsRequest.Builder request = SaveStepsRequest.newBuilder().setQueue("carried");
+
+        SaveStepsResponse response = queues(leader)
+                .saveSteps(request.clone()
+                        .addSteps(step.setOffset(0))
+                        .addSteps(step.setOffset(1))
+                        .addSettlements(acknowledge.setFromOffset(0).setToOffset(1))
+                        .addSettlements(acknowledge.setFromOffset(7).setToOffset(8))
+                        .build());
+
+        assertThat(response.getStepsList())
+                .extracting(saved -> saved.getError().getName())
+                .containsExactly("LEASE_LOST", "");
+        assertThat(response.getSettled().getErrorsList())
+                .extracting(error -> error.getName())
+                .containsExactly("", "LEASE_LOST");
+        SaveStepsResponse withoutSteps = queues(leader)
+                .saveSteps(request.addSettlements(acknowledge.setFromOffset(1).setToOffset(2))
+                        .build());
+        assertThat(withoutSteps.getSettled().getErrors(0).getName()).isEmpty();
+        assertThat(depth(leader, "carried").getAcknowledged()).isEqualTo(2);
     }
 
     @Test

@@ -230,7 +230,15 @@ public final class QueueLeader implements QueueReader {
 
     /** @param deferrable whether the worker does not wait for the response, so that acknowledgements can wait for another entry */
     public CompletableFuture<List<List<OffsetRange>>> settle(List<Settlement> settlements, boolean deferrable) {
-        Need need = need(settlements, deferrable);
+        return settle(settlements, need(settlements, deferrable));
+    }
+
+    /** Like {@link #settle(List)}, for a caller that next submits other work and then calls {@link #flush}. */
+    public CompletableFuture<List<List<OffsetRange>>> settleInNextEntry(List<Settlement> settlements) {
+        return settle(settlements, need(settlements, false) == Need.OWN_ENTRY ? Need.OWN_ENTRY : Need.ANY_ENTRY);
+    }
+
+    private CompletableFuture<List<List<OffsetRange>>> settle(List<Settlement> settlements, Need need) {
         List<CompletableFuture<List<SettleTask.Rejected>>> parts = new ArrayList<>();
         SettleTask.of(settlements).forEach(task -> parts.add(pipeline.submit(task, need)));
         CompletableFuture<Void> settled = CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
