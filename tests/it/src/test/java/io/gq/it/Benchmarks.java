@@ -68,13 +68,23 @@ public final class Benchmarks {
         double[] ratios = sorted(pairs, pair -> figure.applyAsDouble(pair.get(1)) / figure.applyAsDouble(pair.get(0)));
         System.out.printf(
                 Locale.ROOT,
-                "%s: %.2f and %.2f; ratio %.2f (%.2f to %.2f)%n",
+                "%s: %.2f and %.2f; ratio %.2f (%.2f to %.2f)%s%n",
                 measure,
                 sorted(pairs, pair -> figure.applyAsDouble(pair.get(0)))[PAIRS / 2],
                 sorted(pairs, pair -> figure.applyAsDouble(pair.get(1)))[PAIRS / 2],
                 ratios[PAIRS / 2],
                 ratios[0],
-                ratios[PAIRS - 1]);
+                ratios[PAIRS - 1],
+                confidence(ratios));
+    }
+
+    /** The range only grows with more pairs, whereas this interval of the median narrows. It needs at least eight. */
+    private static String confidence(double[] ratios) {
+        int rank = (int) ((ratios.length - 1.96 * Math.sqrt(ratios.length)) / 2);
+        return rank < 1
+                ? ""
+                : String.format(
+                        Locale.ROOT, ", 95%% confidence %.2f to %.2f", ratios[rank - 1], ratios[ratios.length - rank]);
     }
 
     private static <T> double[] sorted(List<T> pairs, ToDoubleFunction<T> value) {

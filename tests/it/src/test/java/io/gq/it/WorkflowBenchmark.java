@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
@@ -51,6 +52,10 @@ class WorkflowBenchmark {
     private static final int SAMPLES = 100;
     private static final String PAYLOAD = "p".repeat(100);
     private static final AtomicLong IDS = new AtomicLong();
+    private static final JobHandler WAITS_FOR_SIGNAL =
+            job -> job.waitFor("go", WEEK).orElseThrow();
+    private static final JobHandler WAITS_FOR_CHILD =
+            job -> job.children("c", List.of(job("slow child"))).counts().toString();
 
     private static ClusterFixture cluster;
     private static GqClient client;
@@ -72,10 +77,22 @@ class WorkflowBenchmark {
         cluster.close();
     }
 
-    /** Compares a step with a job in a chain, which it replaces, and with a job among many that are enqueued at once. */
+    /** Compares a step with a job among many that are enqueued at once. */
     @Test
     @Order(1)
     void steps() {
+        compareSteps("bulk job", (count, concurrency) -> run(quiet, "plain", count, concurrency, job -> ""));
+    }
+
+    /** Compares a step with a job in a chain, which it replaces. */
+    @Test
+    @Order(2)
+    void chains() {
+        compareSteps("chained job", (count, concurrency) -> runChains(count / STEPS_PER_JOB, concurrency));
+    }
+
+    /** @param baseline runs a number of jobs, with a number at a time */
+    private static void compareSteps(String name, BiConsumer<Integer, Integer> baseline) {
         JobHandler stepping = job -> {
             for (int i = 0; i < STEPS_PER_JOB; i++) {
                 var unused = job.step("step " + i, () -> PAYLOAD);
@@ -83,14 +100,16 @@ class WorkflowBenchmark {
             return "";
         };
         Duration warmUp = WARM_UP;
-        for (int concurrency : List.of(256, 64, 8)) {
+        for (int concurrency : List.of(1_024, 256, 64, 8)) {
             // The steps' side also pays for its jobs, which are a tenth as many.
             int count = JOBS * Math.min(64, concurrency) / 64;
             Runnable steps = () -> run(quiet, "steps", count / STEPS_PER_JOB, concurrency, stepping);
-            Runnable bulk = () -> run(quiet, "plain", count, concurrency, job -> "");
-            Runnable chains = () -> runChains(count / STEPS_PER_JOB, concurrency);
-            compareCosts("chained job and step, " + concurrency + " at a time", warmUp, count, chains, steps);
-            compareCosts("bulk job and step, " + concurrency + " at a time", warmUp, count, bulk, steps);
+            compareCosts(
+                    name + " and step, " + concurrency + " at a time",
+                    warmUp,
+                    count,
+                    () -> baseline.accept(count, concurrency),
+                    steps);
             warmUp = Duration.ZERO;
         }
     }
@@ -129,20 +148,25 @@ class WorkflowBenchmark {
     }
 
     @Test
-    @Order(2)
+    @Order(3)
+    void rates() {
+        compareRates("signal", WAITS_FOR_SIGNAL);
+        compareRates("child", WAITS_FOR_CHILD);
+    }
+
+    @Test
+    @Order(4)
     void signals() {
         JobQueue crowded = client.jobs("signals").create(6);
-        JobHandler waiting = job -> job.waitFor("go", WEEK).orElseThrow();
         describeBrokers("before");
-        run(crowded, "waiting", WAITING, 256, waiting);
+        run(crowded, "waiting", WAITING, 256, WAITS_FOR_SIGNAL);
         describeBrokers(WAITING + " waiting for a signal");
-        compareRates(crowded, "signals");
 
         BlockingQueue<Long> startedNs = new LinkedBlockingQueue<>();
         BlockingQueue<String> parked = new LinkedBlockingQueue<>();
         try (JobWorker worker = crowded.worker()
                 .handle("timed", job -> started(startedNs))
-                .handle("resumed", job -> waiting.handle(job) + started(startedNs))
+                .handle("resumed", job -> WAITS_FOR_SIGNAL.handle(job) + started(startedNs))
                 .on(JobEvent.Kind.WAITING, event -> parked.add(event.job().id()))
                 .build()) {
             new Thread(worker::run).start();
@@ -159,25 +183,18 @@ class WorkflowBenchmark {
                     ms -> ms);
         }
         for (int times = 2; times <= 3; times++) {
-            run(crowded, "waiting", WAITING, 256, waiting);
+            run(crowded, "waiting", WAITING, 256, WAITS_FOR_SIGNAL);
             describeBrokers(times * WAITING + " waiting for a signal");
         }
-        client.queues().delete("signals");
-        client.admin().deleteTopic("signals");
+        delete("signals");
     }
 
     @Test
-    @Order(3)
+    @Order(5)
     void children() {
         JobQueue crowded = client.jobs("parents").create(6);
-        run(
-                crowded,
-                "parent",
-                WAITING,
-                256,
-                job -> job.children("c", List.of(job("slow child"))).counts().toString());
+        run(crowded, "parent", WAITING, 256, WAITS_FOR_CHILD);
         describeBrokers(WAITING + " waiting for a child");
-        compareRates(crowded, "children");
 
         BlockingQueue<Long> startedNs = new LinkedBlockingQueue<>();
         try (JobWorker worker = crowded.worker()
@@ -206,16 +223,25 @@ class WorkflowBenchmark {
     }
 
     /** The other queue is as new, and has completed as many jobs as wait in this one. */
-    private static void compareRates(JobQueue crowded, String awaited) {
+    private static void compareRates(String awaited, JobHandler waiting) {
+        JobQueue crowded = client.jobs("with-" + awaited).create(6);
         JobQueue other = client.jobs("without-" + awaited).create(6);
+        run(crowded, "waiting", WAITING, 256, waiting);
         run(other, "plain", WAITING, 256, job -> "");
         report(
-                "jobs per second in another queue and beside the jobs that wait for " + awaited,
+                "jobs per second in another queue and beside the jobs that wait for a " + awaited,
                 pairs(
                         WARM_UP.dividedBy(2),
                         () -> seconds(() -> run(other, "plain", JOBS, 8, job -> "")),
                         () -> seconds(() -> run(crowded, "plain", JOBS, 8, job -> ""))),
                 time -> JOBS / time);
+        delete("with-" + awaited);
+        delete("without-" + awaited);
+    }
+
+    private static void delete(String queue) {
+        client.queues().delete(queue);
+        client.admin().deleteTopic(queue);
     }
 
     /** What the brokers do without requests slows both queues of a pair, so it is reported by itself. */
