@@ -2,6 +2,7 @@ import { checkInteger, checkOptions, segment, TIMER_MS_MAX } from './checks.js';
 import { encodeValue } from './codec.js';
 import type { Encoder } from './encoder.js';
 import {
+  GqError,
   hasCode,
   ignoreNotFound,
   JobCancelledError,
@@ -113,7 +114,17 @@ export class JobHandle<Result = unknown> {
    */
   async signal(name: string, value?: unknown): Promise<void> {
     checkStepName(name);
-    await this.#change('signal', false, JSON.stringify({ name, value: encodeValue(value, this.#endpoint.encoder) }));
+    try {
+      await this.#change('signal', false, JSON.stringify({ name, value: encodeValue(value, this.#endpoint.encoder) }));
+    } catch (error) {
+      // If the broker does not know signals, the job may well exist.
+      if (hasCode(error, 'UNKNOWN_RESOURCE') && error.message.includes("Path '/api/")) {
+        throw new GqError('UNSUPPORTED_VERSION', 'Signals require brokers of version 0.5.0 or later.', {
+          cause: error,
+        });
+      }
+      throw error;
+    }
   }
 
   async #awaitResult(signal: AbortSignal): Promise<Result> {

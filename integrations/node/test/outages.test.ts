@@ -36,6 +36,15 @@ describe('a client behind a silent broker or a proxy', { concurrency: 4 }, () =>
     await assert.rejects(queue.enqueue('a'), ({ message }) => /within/.test(message) && !message.includes('20000'));
   });
 
+  test('does not report a missing job for a signal to an older broker', async (t) => {
+    const urls = await startProxy(t, (exchange) => {
+      exchange.path = exchange.path.replace('/signal', '/unknown');
+      return pass(exchange);
+    });
+    const job = await (await newQueue(t, {}, { urls })).enqueue('a');
+    await assert.rejects(job.signal('go'), { code: 'UNSUPPORTED_VERSION', message: /0\.5\.0/ });
+  });
+
   test('divides a short deadline among the brokers', async (t) => {
     const queue = await newQueue(t, {}, { urls: [await startProxy(t, () => {}), URL], retryForMs: 6_000 });
     assert.equal((await queue.enqueue('a')).created, true);

@@ -334,6 +334,17 @@ def test_settlement_is_repeated_until_it_is_confirmed(broker: Broker, queue: str
     assert runs == [1] and next(faults, None) is None
 
 
+def test_signal_to_an_older_broker_does_not_report_a_missing_job(app: gq.App, broker: Broker) -> None:
+    job = gq.Client(app.queue, url=broker.url).enqueue("t")
+    with (
+        proxy(broker, lambda *_: "unknown-path") as url,
+        pytest.raises(gq.BrokerError, match=r"UNSUPPORTED_VERSION.*0\.5\.0") as raised,
+    ):
+        gq.Client(app.queue, url=url).signal(job.id, "go")
+
+    assert not isinstance(raised.value, gq.NotFoundError)
+
+
 def test_dropped_results_are_recorded_by_a_broker_that_takes_no_reason(app: gq.App, broker: Broker) -> None:
     together = threading.Barrier(10)
     with proxy(broker, lambda *_: "unknown-field") as url:

@@ -9,7 +9,7 @@ export interface Exchange {
   path: string;
   body: string;
   response: ServerResponse;
-  /** Sends the request, with the current `body`, to the broker, and returns a function that passes the response on. */
+  /** Sends the request, with the current `path` and `body`, to the broker, and returns a function that passes the response on. */
   forward(edit?: (response: string) => string): Promise<() => void>;
 }
 
@@ -20,7 +20,11 @@ export async function startProxy(t: TestContext, handle: (exchange: Exchange) =>
     const exchange = { path, body: await text(request), response };
     const forward = async (edit = (replied: string) => replied) => {
       const headers = { 'content-type': 'application/json', 'gq-job-format': String(request.headers['gq-job-format']) };
-      const reply = await fetch(URL + path, { method: request.method, headers, body: exchange.body || undefined });
+      const reply = await fetch(URL + exchange.path, {
+        method: request.method,
+        headers,
+        body: exchange.body || undefined,
+      });
       const replied = edit(await reply.text());
       return () =>
         response.writeHead(reply.status, { 'content-type': `${reply.headers.get('content-type')}` }).end(replied);

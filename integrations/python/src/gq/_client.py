@@ -387,7 +387,14 @@ class AsyncJobHandle(Generic[R]):
         or has given up waiting for it.
         """
         body = to_json({"name": name, "value": self._client._values.encode(value).decode()})
-        await self._change("signal", body, repeatable=True)
+        try:
+            await self._change("signal", body, repeatable=True)
+        except NotFoundError as error:
+            if error.detail.startswith("Path "):  # The broker does not know signals, and the job may well exist.
+                raise BrokerError(
+                    "GQ-1209", "UNSUPPORTED_VERSION", "Signals require brokers of version 0.5.0 or newer."
+                ) from None
+            raise
 
     def _path(self, *action: str) -> str:
         return self._client._queue.path + path("jobs", self.id, *action)
