@@ -36,10 +36,10 @@ record RequestQuota(Quotas quotas, Routes.Route route, Principal principal) {
             "GET /queues/{queue}/dead-letters/{letter}",
             "POST /queues/{queue}/leases");
 
-    /** Rejecting the acknowledgement of a job would make it run again. */
+    /** Rejecting the acknowledgement of a job, or the value of a step, would make it run again. */
     private static final String SETTLEMENTS = "/queues/{queue}/leases/{lease}/";
 
-    private static final String BULK_SETTLEMENTS = "/queues/{queue}/settlements";
+    private static final Set<String> BULK_REPORTS = Set.of("/queues/{queue}/settlements", "/queues/{queue}/steps");
 
     /** Whether the route appends records. */
     static boolean writes(Routes.Route route) {
@@ -58,7 +58,7 @@ record RequestQuota(Quotas quotas, Routes.Route route, Principal principal) {
         }
         RateLimiter requests = limiter(QuotaKey.REQUEST_RATE);
         RateLimiter produced = limiterIfAmong(WRITES, QuotaKey.PRODUCER_BYTE_RATE);
-        if (!route.path().startsWith(SETTLEMENTS) && !route.path().equals(BULK_SETTLEMENTS)) {
+        if (!route.path().startsWith(SETTLEMENTS) && !BULK_REPORTS.contains(route.path())) {
             produced.check(Duration.ZERO);
             limiterIfAmong(READS, QuotaKey.CONSUMER_BYTE_RATE).check(Duration.ZERO);
             requests.check(Duration.ZERO);

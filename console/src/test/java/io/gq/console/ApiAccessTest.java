@@ -71,6 +71,7 @@ class ApiAccessTest {
         routes.data("/queues/{queue}/jobs", request -> completedFuture(null));
         routes.data("/queues/{queue}/leases", request -> completedFuture("x".repeat(250)));
         routes.data("/queues/{queue}/leases/{lease}/complete", request -> completedFuture(null));
+        routes.data("/queues/{queue}/steps", request -> completedFuture(null));
         routes.get("/large", request -> completedFuture("x".repeat(16 << 20)));
         routes.get("/wait", request -> {
             waiting.complete(request);
@@ -149,6 +150,7 @@ class ApiAccessTest {
         assertThat(send("GET /api/v1/names/a", "", HOST)).contains("200 OK");
         assertThat(send("GET /api/v1/names/a", "", HOST)).contains("429", "request_rate");
         assertThat(send(lease + "/1/complete", "{}", HOST, JSON)).contains("204");
+        assertThat(send("POST /api/v1/queues/q/steps", "{}", HOST, JSON)).contains("204");
         nanos.addAndGet(4_000_000_000L);
         assertThat(send(enqueue, "{}", HOST, JSON)).contains("204");
     }

@@ -60,6 +60,7 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
             GroupsGrpc.getHeartbeatMethod(),
             GroupsGrpc.getLeaveMethod(),
             QueuesGrpc.getSettleMethod(),
+            QueuesGrpc.getSaveStepsMethod(),
             BackupsGrpc.getPauseMethod(),
             BackupsGrpc.getCaptureOffsetsMethod(),
             BackupsGrpc.getCapturePartitionsMethod(),

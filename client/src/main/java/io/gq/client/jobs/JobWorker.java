@@ -152,6 +152,7 @@ public final class JobWorker implements AutoCloseable {
         return present == null || present.drain(TimeLimits.bounded(timeout));
     }
 
+    /** Stops without waiting for running jobs, which may then be redelivered only when their leases expire. Call {@link #drain} first. */
     @Override
     public void close() {
         stop();

@@ -146,6 +146,35 @@ class QuotasTest {
         assertThat(total("gq_quota_used_total", "request_rate", "chatty")).isGreaterThanOrEqualTo(30);
     }
 
+    /** At the quota's rate, the steps would take several minutes. */
+    @Test
+    void shouldCountStepsWithoutDelayingThem() {
+        int steps = 500;
+        JobQueue jobs = secure.admin().jobs("stepper").create(1);
+        jobs.enqueue(NewJob.ofText("a", "")).join();
+        secure.createUser(
+                "stepper",
+                Acl.allow("stepper", Operation.ALL, Resource.topic("stepper")),
+                Acl.allow("stepper", Operation.ALL, Resource.group("stepper")));
+        run("set-quota", "--user", "stepper", "--request-rate", "2");
+        try (jobs;
+                GqClient client = secure.connect("stepper");
+                JobWorker worker = client.jobs("stepper")
+                        .worker()
+                        .handle(job -> {
+                            for (int i = 0; i < steps; i++) {
+                                job.step("step " + i, () -> {});
+                            }
+                            return "";
+                        })
+                        .build()) {
+            new Thread(worker::run).start();
+
+            assertThat(jobs.await("a", PATIENCE).orElseThrow().state()).isEqualTo(JobState.COMPLETED);
+        }
+        assertThat(total("gq_quota_used_total", "request_rate", "stepper")).isGreaterThanOrEqualTo(steps);
+    }
+
     @Test
     void shouldChangeOnlyTheNamedRates() {
         run("set-quota", "--user", "eve", "--client-id", "app", "--producer-byte-rate", "1MB", "--request-rate", "7");
