@@ -22,6 +22,7 @@
     <module>objects</module>
     <module>partition</module>
     <module>kafka</module>
+    <module>amqp</module>
     <module>controller</module>
     <module>coordinator</module>
     <module>raft</module>
@@ -120,6 +121,7 @@
       <dependency><groupId>io.gq</groupId><artifactId>gq-objects</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-partition</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-kafka</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.gq</groupId><artifactId>gq-amqp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-raft</artifactId><version>${project.version}</version></dependency>

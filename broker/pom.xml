@@ -22,6 +22,7 @@
     <dependency><groupId>io.gq</groupId><artifactId>gq-store</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-partition</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-kafka</artifactId></dependency>
+    <dependency><groupId>io.gq</groupId><artifactId>gq-amqp</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-coordinator</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>

@@ -77,8 +77,8 @@ security:
 # Five listeners always exist: grpc (clients and brokers), raft (partitions), raft_replicated (partitions of topics with
 # durability=replicated), controller (Raft for the cluster metadata) and http (monitoring, API, console). A listener
 # with any other name serves clients, and needs at least a bind address. It has the same fields, and also api, which is
-# grpc (the default) or kafka. For Kafka clients, add {name: kafka, api: kafka, bind: "127.0.0.1:19092"}, with the same
-# name on every broker.
+# grpc (the default), kafka or amqp. For Kafka clients, add {name: kafka, api: kafka, bind: "127.0.0.1:19092"}, with the same
+# name on every broker. For RabbitMQ's clients, add {name: amqp, api: amqp, bind: "127.0.0.1:5672"}.
 listeners:
   - name: grpc
     # Address to listen on, as HOST:PORT. Host names must not contain underscores. Write IPv6 addresses as [::1]:9092.
@@ -130,7 +130,7 @@ listeners:
     tls: {cert_file: "", key_file: "", ca_file: "", client_auth: required}
 
 # Limits that apply to each gRPC listener. The connection limit and the idle and handshake timeouts also apply to each
-# Kafka listener.
+# Kafka listener. Those for connections and the handshake apply to each AMQP listener.
 server:
   # Maximum number of open connections. Further connections are rejected, except for health checks and metrics.
   connections_max: 10000

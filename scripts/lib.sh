@@ -61,6 +61,7 @@ absolute() {
 grpc_port() { echo $((9091 + $1 + OFFSET)); }
 # Prints 0, which means any free port, if the offset is too large for this one.
 kafka_port() { echo $((19091 + $1 + OFFSET > 65535 ? 0 : 19091 + $1 + OFFSET)); }
+amqp_port() { echo $((5671 + $1 + OFFSET)); }
 raft_port() { echo $((8000 + $1 + OFFSET)); }
 replicated_port() { echo $((8200 + $1 + OFFSET)); }
 controller_port() { echo $((8100 + $1 + OFFSET)); }

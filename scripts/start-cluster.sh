@@ -3,8 +3,9 @@
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-# Beside gRPC with TLS, a plaintext Kafka listener would bypass the client certificates.
+# Beside gRPC with TLS, a plaintext Kafka or AMQP listener would bypass the client certificates.
 serves_kafka() { [ "${GQ_LISTENERS_GRPC_PROTOCOL:-}" != tls ] || [ -n "${GQ_LISTENERS_KAFKA_PROTOCOL:-}" ]; }
+serves_amqp() { [ "${GQ_LISTENERS_GRPC_PROTOCOL:-}" != tls ] || [ -n "${GQ_LISTENERS_AMQP_PROTOCOL:-}" ]; }
 
 usage() {
   cat <<'U'
@@ -17,8 +18,8 @@ A higher --nodes adds brokers to an existing cluster, and restarts its broker if
   --dir DIR         Directory for data, logs and PID files (default: data/ next to bin/, or ~/.local/state/gq if that is read-only).
   --clean           Delete the data and logs of a previous cluster in DIR.
   --racks NAME,...  Assign these racks to the brokers in turn. Repeat the option whenever you start this cluster.
-  --port-offset P   Add P to every port. Broker n listens on 9091+n (gRPC), 19091+n (Kafka), 8080+n (HTTP),
-                    and 8000+n, 8100+n and 8200+n (Raft).
+  --port-offset P   Add P to every port. Broker n listens on 9091+n (gRPC), 19091+n (Kafka), 5671+n (AMQP; any
+                    free port if that is taken), 8080+n (HTTP), and 8000+n, 8100+n and 8200+n (Raft).
   --timeout S       Seconds to wait for the brokers (default: 90).
   --same-session    Keep the brokers in the caller's session instead of detaching them. Linux shares the processors between
                     sessions first, so use this to compare gq with servers that run in that session.
@@ -120,6 +121,12 @@ start_node() {
   if serves_kafka; then
     flags+=(--set listeners.kafka.api=kafka --set "listeners.kafka.bind=127.0.0.1:$(kafka_port "$node")")
   fi
+  if serves_amqp; then
+    local amqp
+    amqp=$(amqp_port "$node")
+    port_free "$amqp" || amqp=0 # RabbitMQ often runs on the same machine
+    flags+=(--set listeners.amqp.api=amqp --set "listeners.amqp.bind=127.0.0.1:$amqp")
+  fi
   if [ ${#RACKS[@]} -gt 0 ]; then flags+=(--set "rack=${RACKS[(node - 1) % ${#RACKS[@]}]}"); fi
   if [ -n "$join" ]; then flags+=(--set "join=$join"); fi
   # its own session where that is possible: a Ctrl-C meant for this script does not reach the broker
@@ -209,11 +216,17 @@ kafka_address() {
   if [ "$(kafka_port "$1")" -eq 0 ]; then echo "(see the log)"; else echo "127.0.0.1:$(kafka_port "$1")"; fi
 }
 
+amqp_address() {
+  local address
+  address=$(sed -n 's/.*listening listener=amqp address=\([^ ]*\).*/\1/p' "$DIR/logs/broker$1.log" 2> /dev/null | tail -n 1)
+  if serves_amqp; then echo "${address:-(see the log)}"; else echo off; fi
+}
+
 bootstrap=""
 for node in $nodes; do
   bootstrap="$bootstrap${bootstrap:+,}127.0.0.1:$(grpc_port "$node")"
-  printf 'broker%s  gRPC 127.0.0.1:%s  Kafka %s  HTTP http://127.0.0.1:%s/health/ready  log %s\n' \
-    "$node" "$(grpc_port "$node")" "$(kafka_address "$node")" "$(http_port "$node")" "$DIR/logs/broker$node.log"
+  printf 'broker%s  gRPC 127.0.0.1:%s  Kafka %s  AMQP %s  HTTP http://127.0.0.1:%s/health/ready  log %s\n' \
+    "$node" "$(grpc_port "$node")" "$(kafka_address "$node")" "$(amqp_address "$node")" "$(http_port "$node")" "$DIR/logs/broker$node.log"
 done
 printf 'console  http://127.0.0.1:%s/console/\n' "$(http_port "${nodes%% *}")"
 archive_classes

@@ -37,7 +37,7 @@ essential('a queue is created, changed, paused, purged and deleted', async () =>
   await submit('Pause queue shipments');
   const { settings } = await api('get', '/queues/{queue}', { queue });
   assert.deepEqual(settings, { ...settings, lease_ms: 120_000, rate: '50/s', retry_ms: [1000, 60_000], paused: true });
-  assert.deepEqual(settings.config, { redelivery: 'immediate' });
+  assert.deepEqual(settings.config, { attempts: 'limited', dead_letters: 'topic', redelivery: 'immediate' });
 
   await produce(queue, { value: 'parcel' });
   await awaitDepth(queue, { ready: 1 });

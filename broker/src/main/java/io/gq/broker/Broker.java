@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -163,6 +164,7 @@ public final class Broker implements AutoCloseable {
                 runtime, state, disk, utilization, cluster.clients(), cluster.roster(), proposals, security, tiers);
         nodeServices = services;
         NodeKafka.frontDoor(runtime, state, services).ifPresent(doors::open);
+        NodeAmqpListeners.frontDoor(runtime, state, services).ifPresent(doors::open);
         NodeApi api = new NodeApi(runtime, state, disk.guard(), services);
         doors.serveApi(api);
         doors.openGrpc(security.logins(), state.connections(), services, cluster.endpoint(), api.endpoint());
@@ -336,6 +338,7 @@ public final class Broker implements AutoCloseable {
             member.liveness().leaveMesh();
         }
         doors.drain();
+        Optional.ofNullable(nodeServices).ifPresent(services -> services.amqp().drain());
         doors.stop(config.shutdown().timeout().minusNanos(runtime.nanoClock().getAsLong() - begin));
         if (member != null) {
             member.liveness().heartbeats.stop();

@@ -15,6 +15,7 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +46,7 @@ final class DevCommand implements Callable<Integer> {
     static final int GRPC_PORT = 9092;
 
     private static final int KAFKA_PORT = 19092;
+    private static final int AMQP_PORT = 5672;
     private static final int PORT_MAX = 65_535;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int OK = 0;
@@ -62,7 +64,7 @@ final class DevCommand implements Callable<Integer> {
     @Option(
             names = "--port-offset",
             paramLabel = "N",
-            description = "Add N to every port, including 9092 (clients), 19092 (Kafka) and 8081 (HTTP).")
+            description = "Add N to every port, including 9092 (clients), 19092 (Kafka), 5672 (AMQP) and 8081 (HTTP).")
     private int portOffset;
 
     @Option(
@@ -123,8 +125,19 @@ final class DevCommand implements Callable<Integer> {
         if (port(KAFKA_PORT) <= PORT_MAX) { // otherwise any free port
             settings.add("listeners.kafka.bind=127.0.0.1:" + port(KAFKA_PORT));
         }
+        settings.add("listeners.amqp.api=amqp");
+        settings.add("listeners.amqp.bind=127.0.0.1:" + (isFree(port(AMQP_PORT)) ? port(AMQP_PORT) : 0));
         settings.addAll(set);
         return settings;
+    }
+
+    /** RabbitMQ often runs on the same machine, which must not keep the broker from starting. */
+    private static boolean isFree(int port) {
+        try (ServerSocket unused = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private int port(int usual) {
@@ -137,6 +150,7 @@ final class DevCommand implements Callable<Integer> {
                 + (ephemeral ? " and deletes its data" : " and keeps its data in " + home));
         out.println("  clients  " + bootstrap);
         out.println("  kafka    " + broker.advertised(Listener.KAFKA));
+        out.println("  amqp     " + broker.advertised(Listener.AMQP));
         if (config.http().enabled()) {
             Listener http = config.listener(Listener.HTTP);
             String url = (http.tls().isPresent() ? "https://" : "http://") + http.advertised();

@@ -1,6 +1,7 @@
 package io.gq.broker;
 
 import io.gq.broker.admin.DiagnosticsEndpoint;
+import io.gq.broker.amqp.NodeAmqp;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.grpc.BrokerEndpoint;
@@ -123,6 +124,8 @@ final class FrontDoors {
                         BrokerEndpoint.FETCH_STREAM,
                         threads.rounds(),
                         BrokerEndpoint.PRODUCE,
+                        threads.rounds(),
+                        NodeAmqp.LINK,
                         threads.rounds(),
                         QueuesGrpc.getSaveStepsMethod().getFullMethodName(),
                         threads.rounds(),

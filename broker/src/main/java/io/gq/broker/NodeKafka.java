@@ -3,7 +3,6 @@ package io.gq.broker;
 import io.gq.broker.admin.KafkaAdmin;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
-import io.gq.broker.config.ListenerTls;
 import io.gq.broker.config.ServerConfig;
 import io.gq.broker.metrics.KafkaMeters;
 import io.gq.broker.node.BrokerRuntime;
@@ -11,7 +10,6 @@ import io.gq.broker.node.NodeState;
 import io.gq.core.service.Address;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.FrontDoor;
-import io.gq.core.tls.TlsFiles;
 import io.gq.kafka.api.KafkaConfig;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.ConnectionLimits;
@@ -51,11 +49,14 @@ final class NodeKafka {
                 () -> handlerConfig(runtime.live().current()),
                 new KafkaMeters(runtime.metrics(), runtime.config().rack()));
 
-        BooleanSupplier registered = () -> state.member()
+        return Optional.of(runtime.network().kafkaDoor(env, listeners, registered(state)));
+    }
+
+    static BooleanSupplier registered(NodeState state) {
+        return () -> state.member()
                 .get()
                 .filter(joined -> joined.registration().registered())
                 .isPresent();
-        return Optional.of(runtime.network().kafkaDoor(env, listeners, registered));
     }
 
     private static KafkaAdmin admin(NodeState state, OfferedServices offered) {
@@ -87,9 +88,7 @@ final class NodeKafka {
                 listener.name(),
                 new Address(listener.bind().host(), listener.bind().port()),
                 new Address(listener.advertised().host(), listener.advertised().port()),
-                runtime.certificates()
-                        .of(listener)
-                        .map(files -> tls(files, listener.tls().orElseThrow())),
+                tls(runtime, listener),
                 new ConnectionLimits(
                         server.connectionsMax(),
                         config.kafka().requestBytesMax().toIntExact(),
@@ -97,8 +96,12 @@ final class NodeKafka {
                         server.handshakeTimeout()));
     }
 
-    private static KafkaListener.Tls tls(TlsFiles files, ListenerTls tls) {
-        return new KafkaListener.Tls(
-                files, KafkaListener.ClientAuth.valueOf(tls.clientAuth().name()));
+    static Optional<KafkaListener.Tls> tls(BrokerRuntime runtime, Listener listener) {
+        return runtime.certificates()
+                .of(listener)
+                .map(files -> new KafkaListener.Tls(
+                        files,
+                        KafkaListener.ClientAuth.valueOf(
+                                listener.tls().orElseThrow().clientAuth().name())));
     }
 }

@@ -92,7 +92,7 @@ final class NodeSecurity {
         this.audit = runtime.audit();
         peersSecured = SecurityConfig.securesPeers(config.listeners());
         exposed = config.listeners().stream()
-                .filter(listener -> (listener.grpc() || listener.kafka())
+                .filter(listener -> (listener.grpc() || listener.kafka() || listener.amqp())
                         && !listener.bind().loopback())
                 .map(Listener::name)
                 .toList();

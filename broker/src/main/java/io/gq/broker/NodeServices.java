@@ -11,6 +11,7 @@ import io.gq.broker.admin.PartitionVerification;
 import io.gq.broker.admin.ReplicaAdmin;
 import io.gq.broker.admin.SecurityEndpoint;
 import io.gq.broker.admin.UpgradeFinalization;
+import io.gq.broker.amqp.NodeAmqp;
 import io.gq.broker.audit.AuditReader;
 import io.gq.broker.backup.NodeBackups;
 import io.gq.broker.config.BrokerConfig;
@@ -126,6 +127,7 @@ final class NodeServices {
     private final OfferedServices dryRun;
     private final ActivityService activity;
     private final QueuePeer queuePeer;
+    private final NodeAmqp amqp;
     private final ReadSpaces readSpaces;
     private final NodeTransactions transactions;
     private final List<BindableService> otherEndpoints = new ArrayList<>();
@@ -213,6 +215,8 @@ final class NodeServices {
         otherEndpoints.add(NodeBackups.wire(node, groups));
         NodeQueues queues = new NodeQueues(node, topics, authorizedTopics, dryRunTopics);
         queuePeer = queues.peer(groups);
+        amqp = new NodeAmqp(node, queues, topics, produce(node), producerIds);
+        otherEndpoints.add(amqp.endpoint());
         Features features = new Features(
                 new NodeScaling(node, roster, this::brokerReports).wire(controller, replicas, state::stopping),
                 queues.wire(),
@@ -381,6 +385,10 @@ final class NodeServices {
 
     NodeTransactions transactions() {
         return transactions;
+    }
+
+    NodeAmqp amqp() {
+        return amqp;
     }
 
     QueuePeer queuePeer() {

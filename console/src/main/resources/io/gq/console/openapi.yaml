@@ -3699,7 +3699,7 @@ components:
       required: [broker, protocol, listener, address, port, encrypted, principal, client, opened_ms, produces_to]
       properties:
         broker: {type: integer}
-        protocol: {type: string, enum: [grpc, kafka, http]}
+        protocol: {type: string, enum: [grpc, kafka, amqp, http]}
         listener: {type: string}
         address: {type: string}
         port: {type: integer}

@@ -10,6 +10,7 @@ import io.gq.controller.membership.RosterControl;
 import io.gq.controller.move.MoveControl;
 import io.gq.controller.producer.ProducerIdBlocks;
 import io.gq.controller.security.SecurityControl;
+import io.gq.controller.topic.AmqpControl;
 import io.gq.controller.topic.LoadControl;
 import io.gq.controller.topic.QueueControl;
 import io.gq.controller.topic.RouteControl;
@@ -68,6 +69,7 @@ final class CommandDecider {
             case CHANGE_ROUTE -> RouteControl.decide(image, command.getChangeRoute(), timestampMs);
             case SKIP_TO_VERSION -> skipTo(image, command.getSkipToVersion(), timestampMs);
             case CHANGE_TIERING -> TieringControl.decide(image, command.getChangeTiering(), timestampMs);
+            case CHANGE_AMQP -> AmqpControl.decide(image, command.getChangeAmqp(), timestampMs);
             case COMMAND_NOT_SET ->
                 Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");
         };

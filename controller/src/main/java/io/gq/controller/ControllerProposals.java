@@ -38,6 +38,7 @@ import io.gq.proto.v1.AlterGroupSettingsCommand;
 import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BrokerRun;
+import io.gq.proto.v1.ChangeAmqp;
 import io.gq.proto.v1.ChangeRoster;
 import io.gq.proto.v1.ChangeRoute;
 import io.gq.proto.v1.ChangeTiering;
@@ -177,6 +178,11 @@ public final class ControllerProposals {
         Feature needed = change.hasRenewMarker() || change.hasAdoptStore() ? Feature.MARKER_RENEWAL : Feature.TIERING;
         return propose(
                 image, command(image).setNeedsFeatureLevel(needed.level()).setChangeTiering(change));
+    }
+
+    public Proposal changeAmqp(ClusterImage image, ChangeAmqp change) {
+        return propose(
+                image, command(image).setNeedsFeatureLevel(Feature.AMQP.level()).setChangeAmqp(change));
     }
 
     public RouteId newRouteId() {

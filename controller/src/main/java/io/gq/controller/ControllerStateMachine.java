@@ -229,7 +229,7 @@ public final class ControllerStateMachine implements StateMachine {
     }
 
     private static void logChange(CommandCase command, LogPosition position, ClusterImage image) {
-        if (command == CommandCase.ALLOCATE_PRODUCER_IDS) {
+        if (command == CommandCase.ALLOCATE_PRODUCER_IDS || command == CommandCase.CHANGE_AMQP) {
             LOG.debug("controller command applied command={} position={} image={}", command, position, image);
         } else {
             LOG.info("controller command applied command={} position={} image={}", command, position, image);

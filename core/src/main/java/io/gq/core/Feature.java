@@ -113,7 +113,9 @@ public enum Feature {
     /** The steps and waits of jobs, the copies of their records, and debouncing. */
     WORKFLOWS(5),
     /** The settings of queues that are stored by name. */
-    QUEUE_CONFIG(5);
+    QUEUE_CONFIG(5),
+    /** AMQP's exchanges, bindings and in-memory queues in the controller's log, and the stream that carries its requests between brokers. */
+    AMQP(5);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

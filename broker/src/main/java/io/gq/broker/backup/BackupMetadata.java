@@ -32,6 +32,7 @@ final class BackupMetadata {
                 .clearDeletedTopics()
                 .clearTopics()
                 .clearTiering()
+                .clearAmqp()
                 .putAllTopicDefaults(topicDefaults);
         if (whole.hasSecurity()) {
             kept.getSecurityBuilder().clearSecret().clearLastRequestId();

@@ -30,12 +30,16 @@ public record Listener(
     /** The conventional name of the Kafka listener. It has no meaning by itself: released settings may use it for gRPC. */
     public static final String KAFKA = "kafka";
 
+    /** The conventional name of the AMQP listener, likewise. */
+    public static final String AMQP = "amqp";
+
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,31}");
 
     /** The protocol that clients use. */
     public enum Api {
         GRPC,
-        KAFKA
+        KAFKA,
+        AMQP
     }
 
     /** What is spoken below the application's own protocol. */
@@ -66,6 +70,10 @@ public record Listener(
 
     public boolean grpc() {
         return api == Api.GRPC && !raft() && !name.equals(HTTP);
+    }
+
+    public boolean amqp() {
+        return api == Api.AMQP;
     }
 
     public boolean kafka() {

@@ -10,6 +10,7 @@ import io.gq.core.quota.RateLimiter;
 import io.gq.core.quota.ThrottledException;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
+import io.gq.proto.v1.AmqpPeerGrpc;
 import io.gq.proto.v1.BackupsGrpc;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.ConfigGrpc;
@@ -51,7 +52,11 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
 
     /** Calls between brokers, and those that an administrator needs to correct a quota. */
     private static final Set<String> FREE_SERVICES = Set.of(
-            PeerGrpc.SERVICE_NAME, ForwardingGrpc.SERVICE_NAME, LoginGrpc.SERVICE_NAME, SecurityGrpc.SERVICE_NAME);
+            AmqpPeerGrpc.SERVICE_NAME,
+            PeerGrpc.SERVICE_NAME,
+            ForwardingGrpc.SERVICE_NAME,
+            LoginGrpc.SERVICE_NAME,
+            SecurityGrpc.SERVICE_NAME);
 
     private static final Set<String> FREE_METHODS = names(BrokerGrpc.getHelloMethod(), ConfigGrpc.getApplyMethod());
 

@@ -5,6 +5,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.Features;
 import io.gq.core.queue.LetterScan;
+import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.service.DryRun;
 import io.gq.core.time.Waits;
@@ -55,6 +56,7 @@ public final class DeadLetters {
     private final LetterTopic topic;
     private final Blocking blocking;
     private final LetterCopier copier;
+    private final LetterDiscarder discarder;
     private final LetterRecovery recovery;
     private final Task copying;
     private final Task adoption;
@@ -63,7 +65,13 @@ public final class DeadLetters {
     private final Task sweeping;
     private volatile boolean closed;
 
-    public DeadLetters(Environment env, LetterSource source, PartitionView log, QueueLeader leader, LetterTopic topic) {
+    public DeadLetters(
+            Environment env,
+            LetterSource source,
+            PartitionView log,
+            QueueLeader leader,
+            LetterTopic topic,
+            LetterSink sink) {
         this.env = env;
         this.source = source;
         this.leader = leader;
@@ -71,13 +79,27 @@ public final class DeadLetters {
         blocking = new Blocking(env.waits());
         LetterLedger ledger = leader.letters();
         copier = new LetterCopier(source, log, ledger, topic, env.onCopied(), blocking);
-        copying = new Task("copying", copier::step, Duration.ZERO);
+        discarder = new LetterDiscarder(source, log, leader, sink, blocking);
+        copying = new Task("copying", this::copy, Duration.ZERO);
         adoption = new Task("adoption", new LetterAdoption(source, ledger, topic, blocking)::step, Duration.ZERO);
         LetterExpiry expirer = new LetterExpiry(ledger, topic, env.features(), blocking);
         expiry = new Task("expiry", expirer::step, EXPIRY_INTERVAL);
         recovery = new LetterRecovery(source, log, ledger, topic, expirer, blocking);
         recovering = new Task("recovery", recovery::step, Duration.ZERO);
         sweeping = new Task("sweep", recovery::sweep, SWEEP_INTERVAL);
+    }
+
+    private boolean copy() {
+        return QueueConfig.discardsDeadLetters(leader.policy().config()) ? discarder.step() : copier.step();
+    }
+
+    /** Does not wait for the next {@link #tick}. Returns whether any dead record is not copied yet. Does not block. */
+    public boolean startCopying() {
+        boolean dying = leader.depth().dying() > 0;
+        if (dying) {
+            copying.start();
+        }
+        return dying;
     }
 
     /** Starts the work that is due. Does not block. */
@@ -110,7 +132,7 @@ public final class DeadLetters {
         if (!scan.cursor().hasRemaining()) {
             finishRecovery();
             try {
-                boolean unused = copier.step(); // so that a job that was just reported as dead can be retried
+                boolean unused = copy(); // so that a job that was just reported as dead can be retried
             } catch (BrokerException e) {
                 LOG.debug("scanning without the uncopied dead letters queue={}", source.queue(), e);
             }

@@ -21,16 +21,22 @@ public final class ImageHolder implements Features {
 
     private final Executor executor;
     private final CopyOnWriteArrayList<Consumer<ClusterImage>> listeners = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<Runnable> amqpListeners = new CopyOnWriteArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private volatile ClusterImage image;
     private volatile boolean current;
     private final AtomicInteger accepted = new AtomicInteger();
+
+    // What the listeners last saw. Used only on the executor.
+    private ClusterImage announced;
+    private boolean announcedCurrent;
 
     private record Waiter(long version, CompletableFuture<ClusterImage> arrived) {}
 
     /** @param executor runs listeners, one at a time */
     public ImageHolder(ClusterImage empty, Executor executor) {
         this.image = empty;
+        this.announced = empty;
         this.executor = executor;
     }
 
@@ -97,7 +103,12 @@ public final class ImageHolder implements Features {
         accepted.accumulateAndGet(level, Math::max);
     }
 
-    /** Adds a listener; it is first called with the present image. */
+    /** Adds a listener for later images, including those that change only AMQP's topology. */
+    public void onEveryImage(Runnable listener) {
+        amqpListeners.add(listener);
+    }
+
+    /** Adds a listener; it is first called with the present image. Temporary AMQP queues come and go all day, and do not call it. */
     public void onImage(Consumer<ClusterImage> listener) {
         listeners.add(listener);
         executor.execute(() -> listener.accept(image));
@@ -138,7 +149,13 @@ public final class ImageHolder implements Features {
             arrived.forEach(w -> w.arrived().complete(next));
             ClusterImage latest = image;
             if (latest == next) {
-                listeners.forEach(l -> l.accept(latest));
+                boolean skipped = latest.differsOnlyInAmqp(announced) && current == announcedCurrent;
+                announced = latest;
+                announcedCurrent = current;
+                if (!skipped) {
+                    listeners.forEach(l -> l.accept(latest));
+                }
+                amqpListeners.forEach(Runnable::run);
             }
         });
     }

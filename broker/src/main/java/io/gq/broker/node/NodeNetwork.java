@@ -1,5 +1,7 @@
 package io.gq.broker.node;
 
+import io.gq.amqp.AmqpListener;
+import io.gq.amqp.net.AmqpEnvironment;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.TieringConfig;
 import io.gq.broker.peer.Connector;
@@ -44,6 +46,9 @@ public interface NodeNetwork {
 
     /** @param registered whether the broker has registered with the controller */
     FrontDoor kafkaDoor(KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered);
+
+    /** @param registered whether the broker has registered with the controller */
+    FrontDoor amqpDoor(AmqpEnvironment environment, List<AmqpListener> listeners, BooleanSupplier registered);
 
     /**
      * Starts a Raft server without groups.

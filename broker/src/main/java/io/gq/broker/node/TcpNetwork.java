@@ -1,5 +1,8 @@
 package io.gq.broker.node;
 
+import io.gq.amqp.AmqpFrontDoor;
+import io.gq.amqp.AmqpListener;
+import io.gq.amqp.net.AmqpEnvironment;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.TieringConfig;
@@ -81,6 +84,11 @@ record TcpNetwork(BrokerConfig config, Certificates certificates, RuntimeThreads
             KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered) {
         SystemIoThreads io = threads.raftIo();
         return new KafkaFrontDoor(environment, io.listener(), io::inRound, listeners, registered);
+    }
+
+    @Override
+    public FrontDoor amqpDoor(AmqpEnvironment environment, List<AmqpListener> listeners, BooleanSupplier registered) {
+        return new AmqpFrontDoor(environment, threads.raftIo().listener(), listeners, registered);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.gq.core.service.DryRun;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.PeerGrpc;
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -105,6 +106,12 @@ public final class PeerClients implements AutoCloseable {
         return readOnly && !PeerReads.includes(method, request)
                 ? CompletableFuture.failedFuture(DryRun.passed())
                 : UnaryAnswer.of(channel(endpoint).newCall(method, options), request);
+    }
+
+    /** @throws BrokerException UNKNOWN_BROKER */
+    public <Q, R> ClientCall<Q, R> stream(NodeId node, MethodDescriptor<Q, R> method, CallOptions options) {
+        requireWritable();
+        return channel(endpoint(node)).newCall(method, options);
     }
 
     CallOptions within(long timeoutMs) {

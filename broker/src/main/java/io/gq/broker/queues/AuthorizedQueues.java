@@ -7,6 +7,7 @@ import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.JobSignal;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterScan;
+import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
@@ -195,6 +196,10 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
         checkQueue(principal, Operation.READ, queue.name());
         checkTopic(principal, Operation.READ, queue.topic());
         checkTopic(principal, Operation.WRITE, queue.deadLetterTopic());
+        if (!QueueConfig.ofAmqp(queue.policy().config()).isEmpty()) {
+            // They let the broker publish to an exchange, and delete the topic, on the creator's behalf.
+            permissions.authorizer().check(principal, Operation.ALTER, Resource.CLUSTER);
+        }
     }
 
     private void checkRead(Principal principal, String queue) {

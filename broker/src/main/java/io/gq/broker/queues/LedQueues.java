@@ -4,6 +4,7 @@ import io.gq.broker.host.Duties;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.LedPartitions;
 import io.gq.broker.letters.DeadLetters;
+import io.gq.broker.letters.LetterSink;
 import io.gq.broker.letters.LetterTopic;
 import io.gq.broker.limits.SharedLimits;
 import io.gq.broker.metadata.ImageHolder;
@@ -46,6 +47,7 @@ final class LedQueues {
             QueueLeader.Outside outside,
             DeadLetters.Environment letters,
             Function<QueueImage, LetterTopic> letterTopics,
+            LetterSink discarded,
             SharedLimits.Environment limits,
             long startedNs,
             QueueMetrics metrics) {}
@@ -110,6 +112,11 @@ final class LedQueues {
         return Optional.ofNullable(catalog().queues().get(name))
                 .or(() -> env.images().current().queue(name))
                 .orElseThrow(() -> QueueChecks.unknown(name));
+    }
+
+    /** All queues of the cluster, by name. The map is replaced when a topic changes. */
+    Map<String, PlacedQueue> byName() {
+        return catalog().queues();
     }
 
     /** The partitions that are led here and have opened the queue, in order. */
@@ -202,7 +209,7 @@ final class LedQueues {
     private Catalog catalog() {
         Catalog known = catalog;
         ClusterImage image = env.images().image();
-        if (known.image().version() != image.version()) {
+        if (!known.image().sharesTopics(image)) {
             Map<String, PlacedQueue> byName = new HashMap<>();
             for (TopicImage topic : image.topics()) {
                 topic.queues().forEach(queue -> byName.put(queue.name(), new PlacedQueue(topic, queue)));

@@ -2,6 +2,7 @@ package io.gq.broker.queues;
 
 import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.letters.DeadLetters;
+import io.gq.broker.letters.LetterSink;
 import io.gq.broker.limits.SharedLimits;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
@@ -10,10 +11,13 @@ import io.gq.broker.node.NodeThreads;
 import io.gq.broker.node.Wired;
 import io.gq.broker.peer.QueuePeer;
 import io.gq.broker.peer.QueuePeerClient;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicService;
 import io.gq.partition.leader.queue.QueueLeader;
+import java.util.concurrent.CompletableFuture;
 
 /** Assembles a node's queue services. */
 public final class NodeQueues {
@@ -23,6 +27,9 @@ public final class NodeQueues {
     private final LedQueues queues;
     private final Instance real;
     private final Instance dryRun;
+
+    private volatile LetterSink discarded = (queue, policy, record, dead) ->
+            CompletableFuture.failedFuture(new BrokerException(ErrorCode.NOT_READY, "The broker is starting."));
 
     private record Instance(ClusterLetterTopic.Cluster cluster, LeaderQueueService service) {}
 
@@ -56,6 +63,7 @@ public final class NodeQueues {
                                 threads.waits(),
                                 metrics::deadLettered),
                         queue -> new ClusterLetterTopic(cluster, queue),
+                        (queue, policy, record, dead) -> discarded.accept(queue, policy, record, dead),
                         new SharedLimits.Environment(
                                 state.images(), state.leaders(), cluster.peers(), runtime.nanoClock(), threads.reads()),
                         runtime.startedNs(),
@@ -115,6 +123,16 @@ public final class NodeQueues {
                 new AuthorizedQueues(node.permissions(), real.service()),
                 new AuthorizedQueues(node.permissions(), dryRun.service()),
                 service -> new QueuesEndpoint(service, node.budgets().fetch()));
+    }
+
+    /** What AMQP needs. */
+    public UncheckedQueues unchecked() {
+        return new UncheckedQueues(queues, real.service());
+    }
+
+    /** Sets where the dead records of queues with {@code dead_letters=discard} go. They wait until then. */
+    public void discardTo(LetterSink sink) {
+        discarded = sink;
     }
 
     /** What the share groups of Kafka's protocol need. */

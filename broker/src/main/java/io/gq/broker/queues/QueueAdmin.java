@@ -17,6 +17,7 @@ import io.gq.core.Feature;
 import io.gq.core.QueueRange;
 import io.gq.core.TopicId;
 import io.gq.core.TopicName;
+import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
@@ -135,7 +136,11 @@ final class QueueAdmin {
                 queue.name(),
                 queue.fromStart(),
                 queue.policy().withDeadLetterTopic(queue.deadLetterTopic()));
-        return createIfMissing(principal, queue.deadLetterTopic())
+        CompletableFuture<?> letterTopic =
+                QueueConfig.discardsDeadLetters(queue.policy().config())
+                        ? CompletableFuture.completedFuture(null)
+                        : createIfMissing(principal, queue.deadLetterTopic());
+        return letterTopic
                 .thenCompose(created -> changes.propose(proposal))
                 .thenCompose(image -> opened(image, find(image, queue.name())));
     }
@@ -192,6 +197,13 @@ final class QueueAdmin {
             ClusterImage image, PlacedQueue before, UnaryOperator<QueuePolicy> change, int attemptsLeft) {
         QueueImage queue = before.queue();
         QueuePolicy policy = change.apply(queue.policy());
+        if (!QueueConfig.ofAmqp(policy.config())
+                .equals(QueueConfig.ofAmqp(queue.policy().config()))) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST,
+                    "The settings that start with " + QueueConfig.AMQP_PREFIX
+                            + " cannot be changed, because clients compare them with their declarations.");
+        }
         check(policy, before.topic().name(), before.topic().partitions().size());
         return changes.propose(proposals.alterQueue(image, queue, policy)).thenCompose(newer -> {
             PlacedQueue after = find(newer, queue.name());

@@ -117,7 +117,8 @@ final class QueueDuty implements LeaderDuty {
                 source,
                 replica.view(),
                 leader,
-                env.letterTopics().apply(queue));
+                env.letterTopics().apply(queue),
+                env.discarded());
         LedQueue led = new LedQueue(
                 placed, replica, term, leader, letters, new SharedLimits(env.limits(), replica, term, leader));
         led.configure(placed, image); // before a worker can find it

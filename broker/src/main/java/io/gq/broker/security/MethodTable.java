@@ -173,6 +173,7 @@ public final class MethodTable {
     private static final List<String> PEER = List.of(
             "gq.v1.Config/Apply",
             "gq.v1.Forwarding/Forward",
+            "gq.v1.AmqpPeer/Link",
             "gq.v1.TransactionPeer/Enlist",
             "gq.v1.TransactionPeer/WriteMarker",
             "gq.v1.TransactionPeer/Resolve",

@@ -37,11 +37,15 @@ import io.gq.proto.v1.GroupOffset;
 import io.gq.testing.ManualClock;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +67,27 @@ class DeadLettersTest {
     private final LocalLetterTopic topic = new LocalLetterTopic(clock, () -> level);
     private QueueLeader leader;
     private DeadLetters letters;
+    private LetterSink sink = (queue, policy, record, dead) -> CompletableFuture.completedFuture(null);
+
+    @Test
+    void shouldOfferDiscardedRecordsUntilTheSinkHasTakenEach() {
+        lead(5);
+        leader.policy(QueuePolicy.DEFAULT.withConfig(Map.of("dead_letters", "discard")), 1);
+        List<Long> taken = new ArrayList<>();
+        Set<Long> failing = new HashSet<>(Set.of(1L));
+        sink = (queue, policy, record, dead) -> !failing.contains(record.offset()) && taken.add(record.offset())
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(new BrokerException(ErrorCode.NOT_READY, "The target is down."));
+
+        kill(List.of("a", "b", "c"), "broken");
+        assertThat(leader.depth().dying()).isOne();
+        failing.clear();
+        tick();
+
+        assertThat(taken).containsExactly(0L, 2L, 1L);
+        assertThat(leader.depth().deadLetters()).isZero();
+        assertThat(topic.appendCalls).isZero();
+    }
 
     @ParameterizedTest
     @CsvSource({"2, 2", "2, 3", "3, 3"})
@@ -359,7 +384,8 @@ class DeadLettersTest {
                 SOURCE,
                 source.machine,
                 leader,
-                topic);
+                topic,
+                (queue, policy, record, dead) -> sink.accept(queue, policy, record, dead));
     }
 
     /** Lets upgrading, copying, adoption and expiry each have a turn. */

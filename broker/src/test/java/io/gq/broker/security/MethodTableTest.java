@@ -3,6 +3,7 @@ package io.gq.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.proto.v1.AdminGrpc;
+import io.gq.proto.v1.AmqpPeerGrpc;
 import io.gq.proto.v1.BackupsGrpc;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.ConfigGrpc;
@@ -52,6 +53,7 @@ class MethodTableTest {
                         BackupsGrpc.getServiceDescriptor(),
                         LoadsGrpc.getServiceDescriptor(),
                         RoutePeerGrpc.getServiceDescriptor(),
+                        AmqpPeerGrpc.getServiceDescriptor(),
                         RoutesGrpc.getServiceDescriptor(),
                         LoginGrpc.getServiceDescriptor(),
                         SecurityGrpc.getServiceDescriptor(),

@@ -32,7 +32,7 @@ public final class DevCommand implements Callable<Integer> {
     @Option(
             names = "--port-offset",
             paramLabel = "N",
-            description = "Add N to every port, including 9092 (clients), 19092 (Kafka) and 8081 (HTTP).")
+            description = "Add N to every port, including 9092 (clients), 19092 (Kafka), 5672 (AMQP) and 8081 (HTTP).")
     private int portOffset;
 
     @Option(

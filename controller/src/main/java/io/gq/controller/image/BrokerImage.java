@@ -2,6 +2,7 @@ package io.gq.controller.image;
 
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.proto.v1.AmqpMemoryQueue;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -55,6 +56,11 @@ public record BrokerImage(
 
     public String incarnation() {
         return peer.incarnation();
+    }
+
+    /** Whether this run of the broker has the queue in its memory. */
+    public boolean hosts(AmqpMemoryQueue queue) {
+        return alive && queue.getNodeId() == node().value() && queue.getProcessEpoch() == processEpoch;
     }
 
     public BrokerImage withAlive(boolean value) {

@@ -74,6 +74,18 @@ public final class ClusterImage {
         return parts.tiering;
     }
 
+    public AmqpImage amqp() {
+        return parts.amqp;
+    }
+
+    /** Whether AMQP's topology has changed since the other image, and nothing else has. Costs nothing. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean differsOnlyInAmqp(ClusterImage other) {
+        return parts.amqp != other.parts.amqp
+                && parts.otherVersion == other.parts.otherVersion
+                && version() > other.version();
+    }
+
     public Roster roster() {
         return parts.roster;
     }
@@ -196,8 +208,18 @@ public final class ClusterImage {
     public ClusterImageDelta change(long timestampMs) {
         Parts next = parts.copy();
         next.version = parts.version + 1;
+        next.otherVersion = next.version;
         next.lastTimestampMs = Math.max(parts.lastTimestampMs, timestampMs);
         return new ClusterImageDelta(next);
+    }
+
+    /** Like {@link #change}, for a change of nothing but AMQP's topology. */
+    public ClusterImage withAmqp(AmqpImage amqp, long timestampMs) {
+        Parts next = parts.copy();
+        next.version = parts.version + 1;
+        next.lastTimestampMs = Math.max(parts.lastTimestampMs, timestampMs);
+        next.amqp = amqp;
+        return new ClusterImage(next);
     }
 
     @Override
@@ -220,6 +242,10 @@ public final class ClusterImage {
     /** The fields of an image; frozen once an image was made of them. */
     static final class Parts {
         long version;
+
+        /** At least that of the last change to anything but AMQP's topology. It is not stored. */
+        long otherVersion;
+
         String clusterId = "";
         int featureLevel = Feature.LEVEL_FIRST;
         long nextProducerId;
@@ -228,6 +254,7 @@ public final class ClusterImage {
         Roster roster = Roster.EMPTY;
         SecurityImage security = SecurityImage.EMPTY;
         TieringImage tiering = TieringImage.EMPTY;
+        AmqpImage amqp = AmqpImage.EMPTY;
         PersistentMap<NodeId, BrokerImage> brokers = PersistentMap.empty(Comparator.naturalOrder());
         PersistentMap<String, TopicImage> topics = PersistentMap.empty(Comparator.naturalOrder());
         PersistentMap<TopicId, String> names = PersistentMap.empty(Comparator.comparing(TopicId::value));
@@ -249,6 +276,8 @@ public final class ClusterImage {
             copy.roster = roster;
             copy.security = security;
             copy.tiering = tiering;
+            copy.amqp = amqp;
+            copy.otherVersion = otherVersion;
             copy.topics = topics;
             copy.names = names;
             copy.deleted = deleted;

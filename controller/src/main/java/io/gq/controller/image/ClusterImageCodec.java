@@ -73,6 +73,9 @@ public final class ClusterImageCodec {
         if (!image.tiering().equals(TieringImage.EMPTY)) {
             builder.setTiering(image.tiering().toRecord());
         }
+        if (!image.amqp().isEmpty()) {
+            builder.setAmqp(image.amqp().toRecord());
+        }
         image.brokers().forEach(broker -> builder.addBrokers(toRecord(broker)));
         image.topics().forEach(topic -> builder.addTopics(toRecord(topic)));
         image.routes().forEach(route -> builder.addRoutes(RouteWire.toRecord(route)));
@@ -94,6 +97,7 @@ public final class ClusterImageCodec {
         }
         ClusterImage.Parts parts = new ClusterImage.Parts();
         parts.version = stored.getVersion();
+        parts.otherVersion = stored.getVersion();
         parts.clusterId = stored.getClusterId();
         parts.featureLevel = stored.getFeatureLevel();
         parts.nextProducerId = stored.getNextProducerId();
@@ -120,6 +124,7 @@ public final class ClusterImageCodec {
                             group -> delta.groupSettings(group.getGroup(), new GroupSettings(group.getOverridesMap())));
             stored.getDeletedTopicsList().forEach(deleted -> delta.tombstone(fromRecord(deleted)));
             stored.getRoutesList().forEach(route -> delta.route(RouteWire.fromRecord(route)));
+            parts.amqp = AmqpImage.fromRecord(stored.getAmqp());
             return delta.build();
         } catch (Invariant.Violation | BrokerException e) { // bytes that contradict themselves are no defect of ours
             throw new IllegalArgumentException("cluster image: " + e.getMessage(), e);

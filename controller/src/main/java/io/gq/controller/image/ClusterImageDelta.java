@@ -73,6 +73,11 @@ public final class ClusterImageDelta {
 
     /** Adds the broker or replaces what is known of its node. */
     public ClusterImageDelta broker(BrokerImage broker) {
+        BrokerImage before = parts.brokers.get(broker.node());
+        // The epochs start again on new storage.
+        boolean sameStorage = before == null || before.peer().equals(broker.peer());
+        parts.amqp = parts.amqp.withoutQueues(
+                queue -> queue.getNodeId() == broker.node().value() && !(sameStorage && broker.hosts(queue)));
         parts.brokers = parts.brokers.with(broker.node(), broker);
         return this;
     }
@@ -85,6 +90,7 @@ public final class ClusterImageDelta {
     /** Drops a broker that has no replicas, and every deletion that waits for it. */
     public ClusterImageDelta removeBroker(NodeId node) {
         parts.brokers = parts.brokers.without(node);
+        parts.amqp = parts.amqp.withoutQueues(queue -> queue.getNodeId() == node.value());
         parts.deleted.values().forEach(deleted -> confirmDeletion(deleted.id(), node));
         return forgetRetiredReplicas(node);
     }
@@ -96,6 +102,9 @@ public final class ClusterImageDelta {
         parts.topics = parts.topics.with(topic.name(), topic);
         parts.names = parts.names.with(topic.id(), topic.name());
         parts.tiering = parts.tiering.including(topic);
+        if (sameName != null) {
+            unbind(sameName.queues(), topic.queues());
+        }
         if (sameName != null
                 && (sameName.partitions().size() != topic.partitions().size()
                         || !sameName.config().equals(topic.config()))) {
@@ -109,6 +118,15 @@ public final class ClusterImageDelta {
                     partition.group(), new ClusterImage.GroupPlace(topic.id(), partition.partition()));
         }
         return this;
+    }
+
+    /** Removes the AMQP bindings of the queues that are gone. */
+    private void unbind(List<QueueImage> before, List<QueueImage> after) {
+        for (QueueImage queue : parts.amqp.isEmpty() ? List.<QueueImage>of() : before) {
+            if (after.stream().noneMatch(kept -> kept.id().equals(queue.id()))) {
+                parts.amqp = parts.amqp.withoutQueue(queue.name());
+            }
+        }
     }
 
     /** Adds the route or replaces the one with its name. */
@@ -168,6 +186,7 @@ public final class ClusterImageDelta {
             }
             parts.topics = parts.topics.without(topic.name());
             parts.names = parts.names.without(id);
+            unbind(topic.queues(), List.of());
             parts.routes.values().stream()
                     .filter(route -> route.source().equals(topic.name()))
                     .forEach(route -> deleteRoute(route.name()));

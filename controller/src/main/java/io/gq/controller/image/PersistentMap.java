@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,19 @@ final class PersistentMap<K, V> {
         List<V> values = new ArrayList<>(size());
         visit(root, values::add);
         return List.copyOf(values);
+    }
+
+    /** Passes on the values from a key on, in key order, until the visitor returns false. */
+    void visitFrom(K from, Predicate<V> visitor) {
+        var unused = visitFrom(root, from, visitor);
+    }
+
+    private boolean visitFrom(@Nullable Node<K, V> node, K from, Predicate<V> visitor) {
+        if (node == null) {
+            return true;
+        }
+        return (order.compare(node.key, from) < 0 || (visitFrom(node.left, from, visitor) && visitor.test(node.value)))
+                && visitFrom(node.right, from, visitor);
     }
 
     private static <K, V> void visit(@Nullable Node<K, V> node, Consumer<V> consumer) {

@@ -46,6 +46,12 @@ public final class QueueControl {
                     ErrorCode.TOPIC_LOADING,
                     "Topic '" + topic.name() + "' cannot have queues while it is loading.");
         }
+        if (image.amqp().queue(queue.name()).isPresent()) {
+            return Decision.refused(
+                    image,
+                    ErrorCode.QUEUE_EXISTS,
+                    "queue '" + queue.name() + "' already exists as an exclusive or auto-delete AMQP queue");
+        }
         PlacedQueue present = image.queue(queue.name()).orElse(null);
         if (present != null && !present.queue().id().equals(queue.id())) {
             List<QueueImage> others = new ArrayList<>(topic.queues());

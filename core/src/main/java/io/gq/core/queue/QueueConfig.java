@@ -6,6 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The settings of a queue that travel by name, in {@link QueuePolicy#config}. Only this class and the code that acts on a setting know it.
@@ -16,20 +19,60 @@ public final class QueueConfig {
     /** Whether a failed record waits for the queue's backoff, and an expired one becomes a suspect. */
     public static final String REDELIVERY = "redelivery";
 
+    /** Whether {@link QueuePolicy#attemptsMax} applies. */
+    public static final String ATTEMPTS = "attempts";
+
+    /** Whether a dead record is copied to the dead-letter topic, or discarded. */
+    public static final String DEAD_LETTERS = "dead_letters";
+
+    /** Starts the settings that record an AMQP client's declaration. They have no defaults, and are fixed when the queue is created. */
+    public static final String AMQP_PREFIX = "amqp.";
+
     /** Completes the help of a command's option. */
     public static final String HELP =
-            "redelivery=backoff (the default) waits before retrying a failed record, and redelivery=immediate does not.";
+            "redelivery=backoff (the default) waits before retrying a failed record, and redelivery=immediate does not."
+                    + " attempts=limited (the default) applies the maximum number of attempts, and attempts=unlimited does not."
+                    + " dead_letters=topic (the default) keeps dead records in the dead-letter topic, and dead_letters=discard does not.";
 
     private static final String IMMEDIATE = "immediate";
+    private static final String UNLIMITED = "unlimited";
+    private static final String DISCARD = "discard";
     private static final int SHOWN_MAX = 64;
 
     /** The values of each setting, starting with its default. */
-    private static final Map<String, List<String>> VALUES = Map.of(REDELIVERY, List.of("backoff", IMMEDIATE));
+    private static final Map<String, List<String>> VALUES = Map.of(
+            REDELIVERY, List.of("backoff", IMMEDIATE),
+            ATTEMPTS, List.of("limited", UNLIMITED),
+            DEAD_LETTERS, List.of("topic", DISCARD));
+
+    private static final Map<String, Pattern> AMQP_VALUES = Stream.of(
+                    Map.entry("(?s).{0,255}", "name vhost x-dead-letter-exchange x-dead-letter-routing-key"),
+                    Map.entry("true|false", "durable owns-topic x-single-active-consumer"),
+                    Map.entry("\\d{1,18}", "x-message-ttl x-expires x-max-length x-max-priority x-delivery-limit"),
+                    Map.entry("drop-head|reject-publish", "x-overflow"))
+            .flatMap(names -> Stream.of(names.getValue().split(" "))
+                    .map(name -> Map.entry(AMQP_PREFIX + name, Pattern.compile(names.getKey()))))
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private QueueConfig() {}
 
     public static boolean redeliversImmediately(Map<String, String> config) {
         return IMMEDIATE.equals(config.get(REDELIVERY));
+    }
+
+    public static boolean hasUnlimitedAttempts(Map<String, String> config) {
+        return UNLIMITED.equals(config.get(ATTEMPTS));
+    }
+
+    public static boolean discardsDeadLetters(Map<String, String> config) {
+        return DISCARD.equals(config.get(DEAD_LETTERS));
+    }
+
+    /** Returns the settings that start with {@link #AMQP_PREFIX}. */
+    public static Map<String, String> ofAmqp(Map<String, String> config) {
+        Map<String, String> declared = new TreeMap<>(config);
+        declared.keySet().removeIf(name -> !name.startsWith(AMQP_PREFIX));
+        return Collections.unmodifiableMap(declared);
     }
 
     /** Returns the map as it is stored. It keeps what it does not know, which a newer broker may. */
@@ -52,6 +95,13 @@ public final class QueueConfig {
      * @throws BrokerException INVALID_REQUEST
      */
     public static String check(String name, String value) {
+        Pattern pattern = AMQP_VALUES.get(name);
+        if (pattern != null) {
+            if (!pattern.matcher(value).matches()) {
+                throw invalid(name, value, List.of("a value that matches " + pattern));
+            }
+            return value;
+        }
         List<String> values = VALUES.get(name);
         if (values == null) {
             throw invalid("config", name, List.copyOf(withDefaults(Map.of()).keySet()));

@@ -44,9 +44,9 @@ class LibraryRulesTest {
     }
 
     @Test
-    void shouldKnowOtherBrokersOnlyInTheComparisonWithThem() {
+    void shouldKnowOtherBrokersOnlyInTheComparisonAndTheAmqpListener() {
         onlyIn("io.nats..", "io.gq.bench.compare..");
-        onlyIn("com.rabbitmq..", "io.gq.bench.compare..");
+        onlyIn("com.rabbitmq..", "io.gq.amqp..", "io.gq.bench.compare..");
     }
 
     @Test
@@ -54,7 +54,12 @@ class LibraryRulesTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.gq.raft..", "io.gq.kafka..", "io.gq.broker", "io.gq.broker.grpc", "io.gq.broker.peer")
+                        "io.gq.raft..",
+                        "io.gq.kafka..",
+                        "io.gq.amqp..",
+                        "io.gq.broker",
+                        "io.gq.broker.grpc",
+                        "io.gq.broker.peer")
                 .and()
                 .doNotHaveFullyQualifiedName("io.gq.broker.node.TcpNetwork")
                 .and()

@@ -37,6 +37,7 @@ class ModuleArrowsTest {
             Map.entry("objects", List.of("core")),
             Map.entry("partition", List.of("core")),
             Map.entry("kafka", List.of("core")),
+            Map.entry("amqp", List.of("core")),
             Map.entry("raft", List.of("core")),
             Map.entry("controller", List.of("core", "proto")),
             Map.entry("coordinator", List.of("core", "proto")),
@@ -53,7 +54,8 @@ class ModuleArrowsTest {
                             "raft",
                             "controller",
                             "coordinator",
-                            "kafka")),
+                            "kafka",
+                            "amqp")),
             Map.entry("client", List.of("core", "proto")),
             Map.entry("cli", List.of("core", "client", "objects")),
             Map.entry("bench", List.of("core", "client", "cli", "testing")));
@@ -70,7 +72,7 @@ class ModuleArrowsTest {
             List.of("metrics"),
             List.of("node"),
             List.of("half", "loads", "moves", "queues", "routes", "schedules", "tiering"),
-            List.of("groups"),
+            List.of("amqp", "groups"),
             List.of("admin", "backup", "scaling", "transactions"));
 
     private static final Pattern BEYOND_THE_SDK =

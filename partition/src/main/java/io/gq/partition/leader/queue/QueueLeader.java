@@ -157,6 +157,10 @@ public final class QueueLeader implements QueueReader {
         return context().endOffset();
     }
 
+    public QueuePolicy policy() {
+        return policy;
+    }
+
     public Duration leaseDuration() {
         return policy.lease();
     }
@@ -297,6 +301,14 @@ public final class QueueLeader implements QueueReader {
             }
         }
         return defers ? Need.ANY_ENTRY : Need.NEXT_ENTRY;
+    }
+
+    /** Dead-letters the records whose time has passed, without waiting for the next check of their ages. */
+    public CompletableFuture<Void> expire() {
+        return pipeline.submit(draft -> {
+            boolean unused = TtlScanner.scan(draft);
+            return result -> null;
+        });
     }
 
     /** Commits deferred acknowledgements without waiting for another entry. */

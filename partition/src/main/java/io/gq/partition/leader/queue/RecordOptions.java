@@ -17,6 +17,9 @@ record RecordOptions(long timestampMs, BrokerHeaders headers) {
 
     private static final int DOUBLINGS_MAX = 40;
 
+    /** Keeps a record's counters from overflowing. */
+    private static final int UNLIMITED_ATTEMPTS = 1_000_000_000;
+
     /** Whether the time to live has passed; never while the brokers do not agree on the time. */
     boolean isExpired(OptionalLong wallMs) {
         return wallMs.isPresent()
@@ -25,7 +28,8 @@ record RecordOptions(long timestampMs, BrokerHeaders headers) {
     }
 
     boolean isLastAttempt(int attempt, QueuePolicy policy) {
-        return attempt >= headers.attemptsMax().orElse(policy.attemptsMax());
+        int max = QueueConfig.hasUnlimitedAttempts(policy.config()) ? UNLIMITED_ATTEMPTS : policy.attemptsMax();
+        return attempt >= headers.attemptsMax().orElse(max);
     }
 
     long backoffMs(int failures, QueuePolicy policy, RandomGenerator random) {

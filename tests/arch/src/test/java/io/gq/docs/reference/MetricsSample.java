@@ -67,6 +67,7 @@ final class MetricsSample {
         URI metrics = URI.create("http://" + address + "/metrics");
         List<String> settings = new ArrayList<>(tlsListener(home));
         settings.addAll(List.of("http.enabled=true", "listeners.http.bind=" + address, "groups.shards=1"));
+        settings.addAll(List.of("listeners.amqp.api=amqp", "listeners.amqp.bind=127.0.0.1:0"));
         settings.add("tiering.location=" + Files.createDirectories(home.resolve("store")));
         settings.add("security.admin_password_file=" + Files.writeString(home.resolve("password"), ADMIN_PASSWORD));
         try (EmbeddedBroker broker = EmbeddedBroker.start(home, settings);

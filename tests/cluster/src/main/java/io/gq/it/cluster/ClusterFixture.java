@@ -72,6 +72,7 @@ public final class ClusterFixture implements AutoCloseable {
         private IntFunction<BrokerPorts> ports = node -> BrokerPorts.free();
         private @Nullable Path dir;
         private boolean kafka;
+        private boolean amqp;
 
         private Builder(String name) {
             this.name = name;
@@ -125,6 +126,12 @@ public final class ClusterFixture implements AutoCloseable {
             return this;
         }
 
+        /** Gives each broker an AMQP listener on a free port. */
+        public Builder amqp() {
+            amqp = true;
+            return this;
+        }
+
         public Builder set(String key, String value) {
             settings.put(key, value);
             return this;
@@ -161,6 +168,9 @@ public final class ClusterFixture implements AutoCloseable {
             }
             if (kafka) {
                 brokers.forEach(broker -> broker.listenForKafka(Ports.free()));
+            }
+            if (amqp) {
+                brokers.forEach(broker -> broker.listenForAmqp(Ports.free()));
             }
             return new ClusterFixture(this, dir, brokers);
         }

@@ -102,6 +102,16 @@ public final class FixtureBroker implements AutoCloseable {
         set("listeners.kafka.bind", host + ":" + port);
     }
 
+    public void listenForAmqp(int port) {
+        set("listeners.amqp.api", "amqp");
+        set("listeners.amqp.bind", host + ":" + port);
+    }
+
+    public int amqpPort() {
+        String address = Objects.requireNonNull(settings.get("listeners.amqp.bind"), "the broker has no AMQP listener");
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+
     public String kafkaAddress() {
         return Objects.requireNonNull(settings.get("listeners.kafka.bind"), "the broker has no Kafka listener");
     }

@@ -1,5 +1,8 @@
 package io.gq.simulation.cluster;
 
+import io.gq.amqp.AmqpFrontDoor;
+import io.gq.amqp.AmqpListener;
+import io.gq.amqp.net.AmqpEnvironment;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.TieringConfig;
 import io.gq.broker.node.NodeNetwork;
@@ -78,6 +81,11 @@ record SimulatedNodeNetwork(
             KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered) {
         new ServiceDoor(process, environment.services()).open(host);
         return new KafkaFrontDoor(environment, io.listener(), io::inRound, listeners, registered);
+    }
+
+    @Override
+    public FrontDoor amqpDoor(AmqpEnvironment environment, List<AmqpListener> listeners, BooleanSupplier registered) {
+        return new AmqpFrontDoor(environment, io.listener(), listeners, registered);
     }
 
     @Override

@@ -11,7 +11,7 @@ import { pagedTable } from '../../ui/table.js';
 import { denied, NEEDS_ALTER } from '../security/denied.js';
 import { principalLink } from '../security/links.js';
 
-const PROTOCOLS = { grpc: 'gRPC', kafka: 'Kafka', http: 'HTTP' };
+const PROTOCOLS = { grpc: 'gRPC', kafka: 'Kafka', amqp: 'AMQP', http: 'HTTP' };
 
 /** @param {Api['Connection']} connection */
 const endpoint = ({ address, port }) => `${address.includes(':') ? `[${address}]` : address}:${port}`;

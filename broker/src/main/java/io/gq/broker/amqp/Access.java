@@ -1,0 +1,41 @@
+package io.gq.broker.amqp;
+
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.service.Principal;
+import java.util.function.Supplier;
+
+/** Authorizes one connection. An exchange counts as a topic of its name, and a queue as its topic and a consumer group of its name. */
+record Access(Authorizer authorizer, Supplier<Principal> caller) {
+
+    Principal principal() {
+        return caller.get();
+    }
+
+    void check(Operation operation, String topic) {
+        authorizer.check(principal(), operation, Resource.topic(topic));
+    }
+
+    void check(Operation operation, QueueRef queue) {
+        if (!isExempt(queue)) {
+            check(operation, queue.topic());
+            if (operation != Operation.WRITE) {
+                authorizer.check(principal(), operation, Resource.group(queue.name()));
+            }
+        }
+    }
+
+    /** For a queue that does not exist yet. */
+    void checkCreate(String queue, boolean topicExists) {
+        check(topicExists ? Operation.READ : Operation.CREATE, queue);
+        authorizer.check(principal(), Operation.READ, Resource.group(queue));
+    }
+
+    /** Nobody can write an ACL for a name that the broker has just chosen. A reply address is a secret that its consumer has passed on. */
+    private boolean isExempt(QueueRef queue) {
+        return queue instanceof QueueRef.Replies
+                || (queue instanceof QueueRef.InMemory memory
+                        && memory.stored().getUser().equals(principal().toString()));
+    }
+}

@@ -1,0 +1,216 @@
+package io.gq.it.amqp;
+
+import static io.gq.it.amqp.AmqpClients.PATIENCE;
+import static io.gq.it.amqp.AmqpClients.consume;
+import static io.gq.it.amqp.AmqpClients.drain;
+import static io.gq.it.amqp.AmqpClients.failureOf;
+import static io.gq.it.amqp.AmqpClients.publish;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.AuthenticationFailureException;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.ConnectionFactory;
+import io.gq.client.GqClient;
+import io.gq.client.queue.NewQueue;
+import io.gq.core.security.Acl;
+import io.gq.core.security.AclFilter;
+import io.gq.core.security.Operation;
+import io.gq.core.security.QuotaEntity;
+import io.gq.core.security.Resource;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.SecureCluster;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Logins, ACLs and quotas on a TLS listener of an enforced cluster. */
+@Tag("cluster")
+class AmqpSecurityTest {
+
+    private static SecureCluster secure;
+
+    private final AmqpClients clients = new AmqpClients(secure.cluster());
+
+    @BeforeAll
+    static void start() throws Exception {
+        secure = SecureCluster.build(ClusterFixture.named("amqp-security").amqp());
+        secure.cluster().brokers().forEach(broker -> {
+            secure.useTls(broker, "amqp");
+            broker.set("listeners.amqp.tls.client_auth", "optional");
+        });
+        secure.startAll();
+    }
+
+    @AfterAll
+    static void stop() {
+        secure.close();
+    }
+
+    @AfterEach
+    void disconnect() {
+        clients.close();
+    }
+
+    private Channel channel(String user, String password, String virtualHost) throws Exception {
+        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+        trusted.load(null);
+        try (InputStream pem = Files.newInputStream(secure.certificates().caFile())) {
+            trusted.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(trusted);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+        ConnectionFactory factory = clients.factory(1);
+        factory.useSslProtocol(tls);
+        factory.setUsername(user);
+        factory.setPassword(password);
+        factory.setVirtualHost(virtualHost);
+        return clients.channel(factory);
+    }
+
+    private Channel channel(String user) throws Exception {
+        return channel(user, SecureCluster.password(user), "/");
+    }
+
+    private static Acl[] all(String user, String resource) {
+        return new Acl[] {
+            Acl.allow(user, Operation.ALL, Resource.topic(resource)),
+            Acl.allow(user, Operation.ALL, Resource.group(resource))
+        };
+    }
+
+    @Test
+    void shouldRejectWrongCredentials() {
+        assertThatThrownBy(() -> channel("guest", "guest", "/")).isInstanceOf(AuthenticationFailureException.class);
+        assertThatThrownBy(() -> channel(SecureCluster.ADMIN, "wrong", "/")).hasMessageContaining("ACCESS_REFUSED");
+    }
+
+    @Test
+    void shouldDenyEveryOperationOnTheObjectsOfOthers() throws Exception {
+        Channel admin = channel(SecureCluster.ADMIN);
+        admin.exchangeDeclare("secret-exchange", "fanout");
+        admin.queueDeclare("secret", true, false, false, null);
+        admin.queueDeclare("secret-memory", false, false, true, null);
+        String generated = admin.queueDeclare("", false, false, true, null).getQueue();
+        secure.createUser("eve", all("eve", "mine"));
+        Channel eve = channel("eve");
+        eve.exchangeDeclare("mine", "fanout");
+        String own = eve.queueDeclare().getQueue();
+        eve.queueBind(own, "mine", "");
+        publish(eve, "mine", "", "allowed");
+        assertThat(drain(eve, own)).containsExactly("allowed");
+        List<AmqpClients.ChannelCall> calls = new ArrayList<>(List.of(
+                other -> other.exchangeDeclare("new", "fanout"),
+                other -> other.exchangeDeclarePassive("secret-exchange"),
+                other -> other.exchangeDeclarePassive("missing"),
+                other -> other.exchangeDelete("secret-exchange"),
+                other -> publish(other, "secret-exchange", "", "m"),
+                other -> other.queueBind(own, "secret-exchange", ""),
+                other -> other.exchangeBind("secret-exchange", "mine", ""),
+                other -> other.exchangeBind("mine", "secret-exchange", ""),
+                other -> other.exchangeUnbind("secret-exchange", "mine", ""),
+                other -> other.queueDeclare("new", true, false, false, null),
+                other -> other.queueDeclare("new", false, true, false, null),
+                other -> other.queueDeclare("", true, false, false, null),
+                other ->
+                        other.queueDeclare("", false, true, false, Map.of("x-dead-letter-exchange", "secret-exchange")),
+                other -> other.queueDeclare("", false, true, false, Map.of("x-dead-letter-exchange", "")),
+                other -> other.queueDeclare(
+                        "",
+                        false,
+                        true,
+                        false,
+                        Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "secret"))));
+        for (String queue : List.of("secret", "secret-memory", generated)) {
+            calls.addAll(List.of(
+                    other -> publish(other, "", queue, "m"),
+                    other -> other.basicPublish(
+                            "",
+                            own,
+                            new AMQP.BasicProperties.Builder()
+                                    .headers(Map.of("BCC", List.of(queue)))
+                                    .build(),
+                            new byte[0]),
+                    other -> other.basicGet(queue, true),
+                    other -> consume(other, queue, true),
+                    other -> other.queueDeclarePassive(queue),
+                    other -> other.queueDeclare(queue, true, false, false, null),
+                    other -> other.queueBind(queue, "mine", ""),
+                    other -> other.queueUnbind(queue, "mine", ""),
+                    other -> other.queuePurge(queue),
+                    other -> other.queueDelete(queue)));
+        }
+
+        for (int i = 0; i < calls.size(); i++) {
+            assertThat(failureOf(eve, calls.get(i)))
+                    .as("call %d", i)
+                    .startsWith("403")
+                    .contains("eve");
+        }
+        try (GqClient sdk = secure.connect("eve")) {
+            secure.admin().security().createAcls(List.of(all("eve", "mine-dead")));
+            secure.awaitPropagation();
+            NewQueue forwarding = NewQueue.builder("mine")
+                    .config("amqp.x-dead-letter-exchange", "secret-exchange")
+                    .build();
+            assertThatThrownBy(() -> sdk.queues().create(forwarding)).hasMessageContaining("cluster");
+        }
+    }
+
+    @Test
+    void shouldCancelAConsumerThatLosesItsPermissionAndCloseADeletedUsersConnection() throws Exception {
+        secure.createUser("bob", all("bob", "shop.work"));
+        Channel bob = channel("bob", SecureCluster.password("bob"), "shop");
+        bob.queueDeclare("work", true, false, false, null);
+        AmqpClients.Inbox inbox = consume(bob, "work", true);
+
+        secure.admin().security().deleteAcls(List.of(AclFilter.of(all("bob", "shop.work")[0])));
+        assertThat(inbox.cancelled()).succeedsWithin(PATIENCE);
+        secure.admin().security().deleteUser("bob");
+
+        await().atMost(PATIENCE).until(() -> !bob.getConnection().isOpen());
+        assertThat(bob.getConnection().getCloseReason()).hasMessageContaining("CONNECTION_FORCED");
+    }
+
+    /** Durations have only lower bounds, which a slow machine cannot break. */
+    @Test
+    void shouldSlowDownAUserAtItsByteRates() throws Exception {
+        secure.createUser("slow", all("slow", "slow"));
+        secure.admin()
+                .security()
+                .alterQuota(
+                        QuotaEntity.ofUser("slow"),
+                        Map.of("producer_byte_rate", 100_000.0, "consumer_byte_rate", 100_000.0),
+                        Set.of());
+        secure.awaitPropagation();
+        Channel channel = channel("slow");
+        channel.queueDeclare("slow", true, false, false, null);
+
+        long startNs = System.nanoTime();
+        publish(channel, "", "slow", Collections.nCopies(30, "x".repeat(10_000)).toArray(String[]::new));
+        long publishedNs = System.nanoTime();
+        consume(channel, "slow", true).texts(30);
+
+        assertThat(Duration.ofNanos(publishedNs - startNs)).isGreaterThan(Duration.ofSeconds(2));
+        assertThat(Duration.ofNanos(System.nanoTime() - publishedNs)).isGreaterThan(Duration.ofSeconds(2));
+    }
+}
