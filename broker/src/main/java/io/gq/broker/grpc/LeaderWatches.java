@@ -46,15 +46,17 @@ final class LeaderWatches {
     }
 
     private void tellAll(boolean always) {
-        for (Watch watch : watches) {
-            try {
-                watch.tell(always);
-            } catch (BrokerException e) {
-                end(watch, e);
-            } catch (RuntimeException | Error e) {
-                LOG.error("watch of leaders failed unexpectedly", e);
-                end(watch, e);
-            }
+        watches.forEach(watch -> tell(watch, always));
+    }
+
+    private void tell(Watch watch, boolean always) {
+        try {
+            watch.tell(always);
+        } catch (BrokerException e) {
+            end(watch, e);
+        } catch (RuntimeException | Error e) {
+            LOG.error("watch of leaders failed unexpectedly", e);
+            end(watch, e);
         }
     }
 
@@ -62,7 +64,7 @@ final class LeaderWatches {
         Watch watch = new Watch(connection, request.getTopicsList(), out);
         out.setOnCancelHandler(() -> watches.remove(watch));
         out.setOnCloseHandler(() -> watches.remove(watch));
-        out.setOnReadyHandler(() -> watch.tell(false));
+        out.setOnReadyHandler(() -> tell(watch, false));
         watches.add(watch);
         watch.tell(true);
         if (draining) {
