@@ -24,8 +24,10 @@ import io.gq.proto.v1.AllocateProducerIds;
 import io.gq.proto.v1.AlterGroupSettingsCommand;
 import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
+import io.gq.proto.v1.AmqpBinding;
 import io.gq.proto.v1.BeginMoveSteps;
 import io.gq.proto.v1.BrokerRun;
+import io.gq.proto.v1.ChangeAmqp;
 import io.gq.proto.v1.ChangeRoute;
 import io.gq.proto.v1.ChangeTiering;
 import io.gq.proto.v1.ConfirmDeletion;
@@ -349,6 +351,16 @@ class ControllerGoldenTest {
                                                 .setAllMatches(true)
                                                 .setDefaultTarget("b")
                                                 .setDeadLetterTopic("c"))))
+                        .build());
+        commands.put(
+                "CHANGE_AMQP",
+                at(30_000)
+                        .setChangeAmqp(ChangeAmqp.newBuilder()
+                                .setBind(AmqpBinding.newBuilder()
+                                        .setSource("events")
+                                        .setRoutingKey("order.*")
+                                        .setDestination("orders")
+                                        .setToQueue(true)))
                         .build());
         return commands;
     }

@@ -29,7 +29,8 @@ class QueueConfigTest {
         QueuePolicy policy = QueuePolicy.DEFAULT.withConfig(Map.of("colour", "red"));
 
         assertThat(policy.config()).containsOnlyKeys("colour");
-        assertThatThrownBy(policy::validated).hasMessageContaining("config: 'colour' (expected: redelivery)");
+        assertThatThrownBy(policy::validated)
+                .hasMessageContaining("config: 'colour' (expected: attempts or dead_letters or redelivery)");
     }
 
     @Test

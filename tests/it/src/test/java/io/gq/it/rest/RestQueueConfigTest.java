@@ -84,7 +84,7 @@ class RestQueueConfigTest {
         assertThat(api.send(400, "PATCH", QUEUE, "{'config':{'colour':'red'}}")
                         .get("detail")
                         .asText())
-                .contains("'colour' (expected: redelivery)");
+                .contains("'colour' (expected: attempts or dead_letters or redelivery)");
         assertThat(admin.run("create-queue", "other", "--partitions", "1", "--config", "redelivery=now")
                         .err())
                 .contains("'now' (expected: backoff or immediate)");
