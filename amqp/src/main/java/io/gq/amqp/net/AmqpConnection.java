@@ -110,6 +110,7 @@ public final class AmqpConnection {
     private CompletableFuture<?> released = completedFuture(null);
     private Map<?, ?> capabilities = Map.of();
     private String clientName = "";
+    private boolean closeRequested;
     private int channelsMax;
     private long heartbeatNs;
     private long beatNs;
@@ -187,10 +188,12 @@ public final class AmqpConnection {
     }
 
     private void handle(Method method) {
-        if (method instanceof AMQImpl.Connection.Close) {
+        if (method instanceof AMQImpl.Connection.Close && !closeRequested) {
+            closeRequested = true;
             strand.whenDone(release(AmqpChannel::finish), (done, failure) -> {
                 writer.send(0, new AMQImpl.Connection.CloseOk());
-                writer.flushAndClose();
+                // The client closes the socket. It may still be writing its channels' frames, and would see a reset.
+                env.scheduler().after(CLOSE_TIMEOUT, this::cutOff);
             });
         } else if (state == State.CLOSING) {
             if (method instanceof AMQImpl.Connection.CloseOk) {

@@ -142,6 +142,23 @@ class AmqpBadClientsTest {
         }
     }
 
+    /** amqplib sends its close ahead of the messages that it has buffered. */
+    @Test
+    void shouldDiscardFramesAfterACloseWithoutResettingTheConnection() throws Exception {
+        try (Socket socket = open(0)) {
+            socket.getOutputStream().write(frames(0, new AMQImpl.Connection.Close(200, "", 0, 0)));
+            receive(socket, AMQImpl.Connection.CloseOk.class);
+
+            byte[] late = frames(1, new AMQImpl.Basic.Qos(0, 1, false));
+            for (int i = 0; i < 1_000; i++) {
+                socket.getOutputStream().write(late);
+            }
+            socket.shutdownOutput();
+
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
     @Test
     void shouldSurviveCorruptedSessionsAndReleaseWhatTheyHeld() throws Exception {
         Map<String, Object> table = Map.of("x-message-ttl", 1_000, "CC", List.of("k"), "nested", Map.of("a", 1.5));
