@@ -1,5 +1,6 @@
 package io.gq.bench.compare;
 
+import com.rabbitmq.client.Address;
 import io.gq.bench.load.Driver;
 import io.gq.bench.load.GqDriver;
 import io.gq.cli.drill.DrillTarget;
@@ -21,6 +22,7 @@ final class GqCluster implements Cluster, QueueServers {
     private static final int NODES = COUNT;
     private static final int GRPC_BASE = 9091;
     private static final int KAFKA_BASE = 19091;
+    private static final int AMQP_BASE = 5671;
     private static final int HTTP_BASE = 8080;
 
     private final Path home;
@@ -124,6 +126,11 @@ final class GqCluster implements Cluster, QueueServers {
 
     String kafkaBootstrap() {
         return addresses(KAFKA_BASE);
+    }
+
+    /** In the order of the brokers' numbers. */
+    List<Address> amqpAddresses() {
+        return List.of(Address.parseAddresses(addresses(AMQP_BASE)));
     }
 
     private String addresses(int portBase) {
