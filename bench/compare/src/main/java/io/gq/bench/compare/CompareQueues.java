@@ -32,8 +32,8 @@ public final class CompareQueues implements Callable<Integer> {
 
     enum Subject {
         GQ,
-        GQ_AMQP,
-        GQ_AMQP_FOLLOWER,
+        AMQP,
+        AMQP_FOLLOWER,
         NATS,
         NATS_DEFAULT,
         RABBITMQ
@@ -54,7 +54,7 @@ public final class CompareQueues implements Callable<Integer> {
             defaultValue = "gq,nats,nats_default,rabbitmq",
             description =
                     "gq, nats (syncs each record), nats_default (syncs every two minutes), rabbitmq; these are the default. "
-                            + "gq_amqp and gq_amqp_follower use RabbitMQ's client, through the queue's leader and through another broker. "
+                            + "amqp and amqp_follower are gq with RabbitMQ's client, through the queue's leader and through another broker. "
                             + "The first one is compared with the others.")
     List<Subject> only = List.of(Subject.values());
 
@@ -165,9 +165,8 @@ public final class CompareQueues implements Callable<Integer> {
             Path own = data.resolve(subject.name().toLowerCase(Locale.ROOT));
             switch (subject) {
                 case GQ -> systems.add(new GqCluster(home, own, portOffset, heap));
-                case GQ_AMQP, GQ_AMQP_FOLLOWER ->
-                    systems.add(
-                            new GqAmqpServers(new GqCluster(home, own, portOffset, heap), subject == Subject.GQ_AMQP));
+                case AMQP, AMQP_FOLLOWER ->
+                    systems.add(new GqAmqpServers(new GqCluster(home, own, portOffset, heap), subject == Subject.AMQP));
                 case NATS, NATS_DEFAULT -> {
                     if (!natsServer.isEmpty()) {
                         systems.add(new NatsServers(
