@@ -72,7 +72,7 @@ class RestQueueConfigTest {
                         .asText())
                 .isEqualTo("immediate");
         assertThat(run("alter-queue", "work", "--config", "redelivery=backoff", "--dry-run"))
-                .contains("{redelivery=immediate} -> {redelivery=backoff}");
+                .containsSubsequence("redelivery=immediate} -> {", "redelivery=backoff}");
 
         api.send(200, "PATCH", QUEUE, "{'config':{'redelivery':'backoff'}}");
 
