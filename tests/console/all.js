@@ -18,6 +18,7 @@ describe('console', async () => {
     'transactions',
     'routes',
     'queues',
+    'exchanges',
     'tiering',
     'jobs',
     'batches',

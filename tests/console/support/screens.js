@@ -20,6 +20,8 @@ export const SCREENS = [
   ['group', 'groups/search-indexer', 'Stop the consumers'],
   ['no-transactions', 'transactions', 'No transactions in progress'],
   ['no-routes', 'routes', 'No routes'],
+  ['no-exchanges', 'exchanges', 'No exchanges'],
+  ['no-temporary-queues', 'exchanges?tab=temporary', 'No temporary queues'],
   ['queues', 'queues', 'webhooks'],
   ['queue', 'queues/webhooks', MARKUP],
   ['dead-letters', 'queues/webhooks?tab=dead', MARKUP],

@@ -19,6 +19,8 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +47,7 @@ public final class AmqpFrontDoor implements FrontDoor {
     private final List<AmqpListener> listeners;
     private final BooleanSupplier registered;
     private final ChannelGroup servers;
-    private final Set<AmqpConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Set<AmqpConnection> connections = Collections.synchronizedSet(new LinkedHashSet<>());
     private final Map<String, Address> advertised = new ConcurrentHashMap<>();
 
     /**
@@ -107,19 +109,19 @@ public final class AmqpFrontDoor implements FrontDoor {
     @Override
     public void drain() {
         servers.close().awaitUninterruptibly();
-        connections.forEach(AmqpConnection::shutDown);
+        List.copyOf(connections).forEach(AmqpConnection::shutDown);
     }
 
     @Override
     public void stop(Duration timeout) throws InterruptedException {
         drain();
         CompletableFuture<?>[] ends =
-                connections.stream().map(AmqpConnection::ended).toArray(CompletableFuture[]::new);
+                List.copyOf(connections).stream().map(AmqpConnection::ended).toArray(CompletableFuture[]::new);
         try {
             CompletableFuture.allOf(ends).get(Math.max(0, timeout.toNanos()), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("cutting off AMQP connections count={}", connections.size());
-            connections.forEach(AmqpConnection::cutOff);
+            List.copyOf(connections).forEach(AmqpConnection::cutOff);
         }
     }
 

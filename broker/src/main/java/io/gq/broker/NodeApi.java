@@ -104,6 +104,7 @@ final class NodeApi implements AutoCloseable {
                         offered.operators(),
                         runtime.threads().calls()),
                 offered.config(),
+                offered.exchanges(),
                 metrics.frontDoor()::produceReceived,
                 metrics.fetchBytes(),
                 batch -> {

@@ -74,6 +74,7 @@ import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.DryRun;
+import io.gq.core.service.ExchangeService;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.GroupService;
@@ -216,7 +217,7 @@ final class NodeServices {
         NodeQueues queues = new NodeQueues(node, topics, authorizedTopics, dryRunTopics);
         queuePeer = queues.peer(groups);
         amqp = new NodeAmqp(node, queues, topics, produce(node), producerIds);
-        otherEndpoints.add(amqp.endpoint());
+
         Features features = new Features(
                 new NodeScaling(node, roster, this::brokerReports).wire(controller, replicas, state::stopping),
                 queues.wire(),
@@ -224,7 +225,8 @@ final class NodeServices {
                 NodeHalfMessages.wire(node, state::stopping),
                 NodeMoves.wire(node, utilization::diskFull),
                 transactions.wire(produce(node), produce(readOnly)),
-                NodeRoutes.wire(node, authorizedTopics, dryRunTopics));
+                NodeRoutes.wire(node, authorizedTopics, dryRunTopics),
+                amqp.wire());
         features.all().forEach(feature -> otherEndpoints.addAll(feature.peerEndpoints()));
         real = offer(
                 features,
@@ -268,10 +270,11 @@ final class NodeServices {
             Wired<HalfMessageService> halfMessages,
             Wired<MoveService> moves,
             Wired<TransactionService> transactions,
-            Wired<RouteService> routes) {
+            Wired<RouteService> routes,
+            Wired<ExchangeService> exchanges) {
 
         List<Wired<?>> all() {
-            return List.of(scaling, queues, schedules, halfMessages, moves, transactions, routes);
+            return List.of(scaling, queues, schedules, halfMessages, moves, transactions, routes, exchanges);
         }
     }
 
@@ -336,7 +339,14 @@ final class NodeServices {
                 new ConfigEndpoint(settings, means.config()),
                 NodeTopicLoads.wire(node, means.topics(), utilization::roomBytes)));
         features.all().forEach(feature -> endpoints.add(means.endpoint(feature)));
-        return new OfferedServices(services, means.security(), operators, settings, node.hosted(), endpoints);
+        return new OfferedServices(
+                services,
+                means.security(),
+                operators,
+                settings,
+                means.service(features.exchanges()),
+                node.hosted(),
+                endpoints);
     }
 
     /** The real services. Each call asks the authorizer. */

@@ -4,6 +4,7 @@ import io.gq.broker.admin.Operators;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.ConfigService;
+import io.gq.core.service.ExchangeService;
 import io.gq.core.service.Services;
 import io.grpc.BindableService;
 import java.util.List;
@@ -18,5 +19,6 @@ record OfferedServices(
         SecurityServices security,
         Operators operators,
         ConfigService config,
+        ExchangeService exchanges,
         HostedPartitions hosted,
         List<BindableService> endpoints) {}

@@ -15,7 +15,15 @@ import io.gq.cli.config.DescribeConfigCommand;
 import io.gq.cli.config.SetConfigCommand;
 import io.gq.cli.definitions.ApplyCommand;
 import io.gq.cli.definitions.ExportCommand;
+import io.gq.cli.definitions.ImportRabbitMqCommand;
 import io.gq.cli.doctor.DoctorCommand;
+import io.gq.cli.exchange.CreateBindingCommand;
+import io.gq.cli.exchange.CreateExchangeCommand;
+import io.gq.cli.exchange.DeleteBindingCommand;
+import io.gq.cli.exchange.DeleteExchangeCommand;
+import io.gq.cli.exchange.ListBindingsCommand;
+import io.gq.cli.exchange.ListExchangesCommand;
+import io.gq.cli.exchange.ListTemporaryQueuesCommand;
 import io.gq.cli.group.DeleteGroupCommand;
 import io.gq.cli.group.DescribeGroupCommand;
 import io.gq.cli.group.ListGroupsCommand;
@@ -138,6 +146,13 @@ public final class GqAdmin {
                 .add(PauseRouteCommand.class)
                 .add(ResumeRouteCommand.class)
                 .add(DeleteRouteCommand.class)
+                .add(CreateExchangeCommand.class)
+                .add(ListExchangesCommand.class)
+                .add(DeleteExchangeCommand.class)
+                .add(CreateBindingCommand.class)
+                .add(ListBindingsCommand.class)
+                .add(DeleteBindingCommand.class)
+                .add(ListTemporaryQueuesCommand.class)
                 .add(DescribeClusterCommand.class)
                 .add(ListBrokersCommand.class)
                 .add(ListConnectionsCommand.class)
@@ -205,6 +220,7 @@ public final class GqAdmin {
                 .add(SetSecurityModeCommand.class)
                 .add(AuditCommand.class)
                 .add(ImportKafkaCommand.class)
+                .add(ImportRabbitMqCommand.class)
                 .add(PromoteCommand.class)
                 .add(FinalizeUpgradeCommand.class)
                 .add(AdoptStoreCommand.class)

@@ -636,6 +636,91 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/TransactionAbort"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /exchanges:
+    get:
+      operationId: listExchanges
+      tags: [Exchanges]
+      summary: List AMQP's exchanges, without the predeclared ones
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ExchangePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: createExchange
+      tags: [Exchanges]
+      summary: Create an exchange, unless an equal one exists
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Exchange"}}}
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+  /exchanges/{exchange}:
+    parameters:
+      - {name: exchange, in: path, required: true, schema: {type: string}}
+    delete:
+      operationId: deleteExchange
+      tags: [Exchanges]
+      summary: Delete an exchange and its bindings
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+  /bindings:
+    get:
+      operationId: listBindings
+      tags: [Exchanges]
+      summary: List bindings by source and routing key
+      description: A change between two requests can make a later page repeat or miss a binding.
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+        - {name: exchange, in: query, schema: {type: string}, description: Only those from or to this exchange.}
+        - {name: queue, in: query, schema: {type: string}, description: Only those to this queue.}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/BindingPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: createBinding
+      tags: [Exchanges]
+      summary: Create a binding, unless it exists
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Binding"}}}
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+  /bindings/delete:
+    post:
+      operationId: deleteBinding
+      tags: [Exchanges]
+      summary: Delete exactly this binding
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Binding"}}}
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+  /temporary-queues:
+    get:
+      operationId: listTemporaryQueues
+      tags: [Exchanges]
+      summary: List AMQP's exclusive and auto-delete queues
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/TemporaryQueuePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /routes:
     get:
       operationId: listRoutes
@@ -2032,6 +2117,8 @@ components:
         topic_defaults: {$ref: "#/components/schemas/DefinedSettings"}
         topics: {type: array, items: {$ref: "#/components/schemas/DefinedTopic"}}
         queues: {type: array, items: {$ref: "#/components/schemas/DefinedQueue"}}
+        exchanges: {type: array, items: {$ref: "#/components/schemas/Exchange"}}
+        bindings: {type: array, items: {$ref: "#/components/schemas/Binding"}}
         routes: {type: array, items: {$ref: "#/components/schemas/DefinedRoute"}}
         schedules: {type: array, items: {$ref: "#/components/schemas/DefinedSchedule"}}
         acls: {type: array, items: {$ref: "#/components/schemas/DefinedAcl"}}
@@ -2141,7 +2228,7 @@ components:
             required: [action, kind, name, differences]
             properties:
               action: {type: string, enum: [create, update, delete]}
-              kind: {type: string, enum: [topic, queue, route, schedule, acl]}
+              kind: {type: string, enum: [topic, queue, route, schedule, acl, exchange, binding]}
               name: {type: string}
               differences:
                 type: array
@@ -2501,6 +2588,57 @@ components:
         next: {type: string, description: Pass it as after. Absent on the last page.}
         total: {type: integer, format: int64}
         unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    Exchange:
+      type: object
+      required: [name, type]
+      properties:
+        name: {type: string, description: "In a virtual host other than /, it starts with the host's name and a dot."}
+        type: {type: string, enum: [direct, fanout, topic, headers]}
+        durable: {type: boolean, description: "Only compared with the declarations of clients. The default is true."}
+        auto_delete: {type: boolean, description: Whether it is deleted with its last binding.}
+        internal: {type: boolean, description: Whether it accepts messages only from other exchanges.}
+        alternate: {type: string, description: The exchange for messages that match no binding.}
+        delayed: {type: boolean, description: Whether it honours the header x-delay.}
+    ExchangePage:
+      type: object
+      required: [items, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Exchange"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+    Binding:
+      type: object
+      description: It has either a queue or an exchange as its destination.
+      required: [source]
+      properties:
+        source: {type: string}
+        queue: {type: string}
+        exchange: {type: string}
+        routing_key: {type: string}
+        arguments: {type: object, additionalProperties: {type: string}, description: "For a headers exchange. A value is text unless it names its type, as in `(integer) 5`."}
+    BindingPage:
+      type: object
+      required: [items, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Binding"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+    TemporaryQueue:
+      type: object
+      required: [name, broker, exclusive, auto_delete]
+      properties:
+        name: {type: string}
+        broker: {type: integer, description: It has the messages in its memory.}
+        exclusive: {type: boolean}
+        auto_delete: {type: boolean}
+        messages: {type: integer, format: int64, description: "Those that wait for a consumer. Absent, like consumers, if the broker did not respond."}
+        consumers: {type: integer}
+    TemporaryQueuePage:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/TemporaryQueue"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
     Route:
       type: object
       required: [name, id, source, rules, all_matches, dead_letter_topic, state, lag, partitions, unavailable_partitions]

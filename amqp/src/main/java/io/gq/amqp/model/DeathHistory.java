@@ -1,5 +1,6 @@
 package io.gq.amqp.model;
 
+import io.gq.core.amqp.Arguments;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
@@ -70,7 +71,7 @@ public final class DeathHistory {
         long count = 1;
         for (Map<?, ?> death : deaths(message)) {
             if (has(death, "queue", queue) && has(death, "reason", reason.label())) {
-                count += Objects.requireNonNullElse(Tables.integer(death.get("count")), 1L);
+                count += Objects.requireNonNullElse(Arguments.integer(death.get("count")), 1L);
                 latest.putAll(death);
             } else {
                 deaths.add(death);

@@ -6,12 +6,16 @@ import com.rabbitmq.client.LongString;
 import com.rabbitmq.client.impl.LongStringHelper;
 import com.rabbitmq.client.impl.ValueReader;
 import com.rabbitmq.client.impl.ValueWriter;
+import io.gq.core.amqp.Arguments;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,11 +60,13 @@ public final class Tables {
         return LongStringHelper.asLongString(bytes);
     }
 
-    /** Returns null unless the value is an integer of any width. */
-    public static @Nullable Long integer(@Nullable Object value) {
-        return value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte
-                ? Long.valueOf(((Number) value).longValue())
-                : null;
+    /** Returns a value in the form of {@link Arguments}. */
+    public static String argument(@Nullable Object value) {
+        boolean isText = value instanceof LongString string
+                && Arrays.equals(string.getBytes(), string.toString().getBytes(UTF_8));
+        return Arguments.text(isText ? text(value) : value)
+                .orElseGet(() -> Arguments.ENCODED
+                        + Base64.getEncoder().encodeToString(encode(Collections.singletonMap("", value))));
     }
 
     /**

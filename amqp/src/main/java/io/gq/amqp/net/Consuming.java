@@ -7,10 +7,10 @@ import com.rabbitmq.client.impl.Method;
 import io.gq.amqp.model.AmqpException;
 import io.gq.amqp.model.Message;
 import io.gq.amqp.model.ReplyCode;
-import io.gq.amqp.model.Tables;
 import io.gq.amqp.service.Delivery;
 import io.gq.amqp.service.Subscription;
 import io.gq.amqp.service.VirtualHost;
+import io.gq.core.amqp.Arguments;
 import io.gq.core.quota.QuotaKey;
 import io.gq.core.quota.RateLimiter;
 import java.time.Duration;
@@ -123,7 +123,7 @@ final class Consuming {
         Map<String, Object> arguments = Objects.requireNonNullElse(consume.getArguments(), Map.of());
         if (arguments.containsKey("x-stream-offset")
                 || (arguments.containsKey("x-priority")
-                        && !Objects.equals(Tables.integer(arguments.get("x-priority")), 0L))) {
+                        && !Objects.equals(Arguments.integer(arguments.get("x-priority")), 0L))) {
             throw ReplyCode.PRECONDITION_FAILED.because(
                     "invalid arg: gq supports neither x-priority nor x-stream-offset for consumers");
         }

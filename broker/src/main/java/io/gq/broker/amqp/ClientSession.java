@@ -12,6 +12,7 @@ import io.gq.amqp.service.VirtualHost;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.amqp.AmqpNames;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.service.Principal;
@@ -20,8 +21,8 @@ import io.gq.proto.v1.AmqpExchange;
 import io.gq.proto.v1.AmqpMessage;
 import io.gq.proto.v1.AmqpRequest;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +61,7 @@ final class ClientSession implements VirtualHost {
     private final Scheduler.Cancellable watch;
     private final BiConsumer<String, CompletableFuture<Void>> onBlocked;
     private final Map<Long, HeldMessages> held = new HashMap<>();
-    private final Set<QueueSubscription> subscriptions = new HashSet<>();
+    private final Set<QueueSubscription> subscriptions = new LinkedHashSet<>();
     private boolean declaredExclusive;
     private boolean blocked;
 

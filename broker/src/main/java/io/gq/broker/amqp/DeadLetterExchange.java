@@ -9,6 +9,8 @@ import io.gq.amqp.service.QueueFullException;
 import io.gq.broker.letters.LetterSink;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
+import io.gq.core.amqp.AmqpNames;
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.record.Record;

@@ -1,14 +1,16 @@
 package io.gq.broker.amqp;
 
-import com.google.protobuf.ByteString;
 import io.gq.amqp.model.ReplyCode;
 import io.gq.amqp.model.Tables;
 import io.gq.amqp.service.VirtualHost;
+import io.gq.core.amqp.AmqpNames;
+import io.gq.core.amqp.Binding;
+import io.gq.core.amqp.Exchange;
 import io.gq.core.security.Operation;
-import io.gq.proto.v1.AmqpBinding;
 import io.gq.proto.v1.AmqpExchange;
 import io.gq.proto.v1.ChangeAmqp;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,7 +22,6 @@ final class Exchanges {
 
     private static final String ALTERNATE = "alternate-exchange";
     private static final String DELAYED = "x-delayed-message";
-    private static final List<String> TYPES = List.of(Routing.DIRECT, Routing.FANOUT, Routing.TOPIC, Routing.HEADERS);
 
     private final AmqpContext context;
     private final TopologyChanges changes;
@@ -77,7 +78,7 @@ final class Exchanges {
         String type = delayed
                 ? Objects.requireNonNullElse(Tables.text(declared.arguments().get("x-delayed-type")), "")
                 : declared.type();
-        if (!TYPES.contains(type)) {
+        if (!Exchange.TYPES.contains(type)) {
             throw ReplyCode.PRECONDITION_FAILED.because(
                     delayed
                             ? "Invalid argument, 'x-delayed-type' must be an existing exchange type"
@@ -140,14 +141,11 @@ final class Exchanges {
             rejectDefault(binding.destination());
             var unused = require(binding.destination(), Operation.WRITE);
         }
-        if (source.getType().equals(Routing.HEADERS)
-                && binding.arguments().containsKey(Routing.MATCH)
-                && !Routing.MATCHES.contains(Objects.requireNonNullElse(
-                        Tables.text(binding.arguments().get(Routing.MATCH)), ""))) {
+        if (!Routing.canMatch(source, binding(binding))) {
             throw ReplyCode.PRECONDITION_FAILED.because(
-                    "invalid x-match field value (expected: " + String.join(", ", Routing.MATCHES) + ")");
+                    "invalid x-match field value (expected: " + String.join(", ", Binding.MATCHES) + ")");
         }
-        return changes.apply(ChangeAmqp.newBuilder().setBind(stored(binding)));
+        return changes.apply(ChangeAmqp.newBuilder().setBind(TopologyMessages.toProto(binding(binding))));
     }
 
     /** The caller has checked a destination that is a queue. */
@@ -158,19 +156,17 @@ final class Exchanges {
             rejectDefault(binding.destination());
             access.check(Operation.WRITE, names.qualify(binding.destination()));
         }
-        return changes.apply(ChangeAmqp.newBuilder().setUnbind(stored(binding)));
+        return changes.apply(ChangeAmqp.newBuilder().setUnbind(TopologyMessages.toProto(binding(binding))));
     }
 
-    private AmqpBinding stored(VirtualHost.Binding binding) {
-        return AmqpBinding.newBuilder()
-                .setSource(names.qualify(binding.source()))
-                .setDestination(names.qualify(binding.destination()))
-                .setToQueue(binding.toQueue())
-                .setRoutingKey(binding.routingKey())
-                .setArguments(
-                        binding.arguments().isEmpty()
-                                ? ByteString.EMPTY
-                                : ByteString.copyFrom(Tables.encode(binding.arguments())))
-                .build();
+    private Binding binding(VirtualHost.Binding given) {
+        Map<String, String> arguments = new HashMap<>();
+        given.arguments().forEach((name, value) -> arguments.put(name, Tables.argument(value)));
+        return new Binding(
+                names.qualify(given.source()),
+                given.routingKey(),
+                names.qualify(given.destination()),
+                given.toQueue(),
+                arguments);
     }
 }

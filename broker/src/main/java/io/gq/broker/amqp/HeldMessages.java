@@ -3,6 +3,7 @@ package io.gq.broker.amqp;
 import io.gq.amqp.model.Message;
 import io.gq.amqp.service.Delivery;
 import io.gq.amqp.service.Strand;
+import io.gq.core.amqp.QueueRules;
 import io.gq.proto.v1.AmqpMessage;
 import io.gq.proto.v1.AmqpRequest;
 import io.gq.proto.v1.AmqpSettlement;

@@ -7,6 +7,7 @@ import io.gq.amqp.model.DeathHistory;
 import io.gq.broker.wire.Completions;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.DecodeGate;
 import io.gq.core.record.DecodedBatch;

@@ -8,6 +8,7 @@ import io.gq.amqp.model.AmqpException;
 import io.gq.amqp.model.Message;
 import io.gq.amqp.model.MessageProperties;
 import io.gq.amqp.model.Tables;
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordHeader;

@@ -1,5 +1,7 @@
 package io.gq.broker.amqp;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.gq.amqp.model.ReplyCode;
 import io.gq.amqp.service.AmqpService;
 import io.gq.amqp.service.Strand;
@@ -7,10 +9,13 @@ import io.gq.amqp.service.VirtualHost;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
+import io.gq.broker.node.Wired;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.queues.NodeQueues;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
+import io.gq.core.service.DryRun;
+import io.gq.core.service.ExchangeService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService;
@@ -18,13 +23,14 @@ import io.gq.core.service.TopicService;
 import io.gq.proto.v1.AmqpMemoryQueue;
 import io.gq.proto.v1.AmqpPeerGrpc;
 import io.gq.proto.v1.AmqpRequest;
-import io.grpc.BindableService;
+import io.gq.proto.v1.AmqpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,8 +96,30 @@ public final class NodeAmqp implements AmqpService {
         state.images().onEveryImage(this::onImage);
     }
 
-    public BindableService endpoint() {
-        return new AmqpPeerEndpoint(context.images(), shared.host());
+    public Wired<ExchangeService> wire() {
+        return Wired.of(
+                admin(
+                        node,
+                        shared.changes()::awaitEverywhere,
+                        queue -> shared.client()
+                                .attempt(queue, QueueClient.request(queue).setCount(false))),
+                admin(node.dryRun(), () -> failedFuture(DryRun.passed()), queue -> failedFuture(DryRun.passed())),
+                ExchangesEndpoint::new,
+                new AmqpPeerEndpoint(context.images(), shared.host()));
+    }
+
+    private static ExchangeService admin(
+            FeatureContext node,
+            Supplier<CompletableFuture<Void>> everywhere,
+            Function<QueueRef, CompletableFuture<AmqpResponse>> counts) {
+        return new ExchangeAdmin(
+                node.permissions().authorizer(),
+                node.runtime().audit(),
+                node.state().images(),
+                node.proposals(),
+                node.changes(),
+                everywhere,
+                counts);
     }
 
     /** The bytes that this broker's exclusive and auto-delete queues hold. */

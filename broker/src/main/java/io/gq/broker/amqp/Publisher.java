@@ -6,6 +6,7 @@ import io.gq.amqp.model.AmqpException;
 import io.gq.amqp.model.Message;
 import io.gq.amqp.model.ReplyCode;
 import io.gq.amqp.model.Tables;
+import io.gq.core.amqp.AmqpNames;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.service.ByteBudget;
 import io.gq.proto.v1.AmqpExchange;

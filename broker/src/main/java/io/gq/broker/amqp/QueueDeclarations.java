@@ -5,17 +5,23 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.gq.amqp.model.AmqpException;
 import io.gq.amqp.model.ReplyCode;
+import io.gq.amqp.model.Tables;
 import io.gq.amqp.service.Strand;
 import io.gq.amqp.service.VirtualHost;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.amqp.AmqpNames;
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.security.Operation;
 import io.gq.proto.v1.AmqpMemoryQueue;
 import io.gq.proto.v1.AmqpResponse;
 import io.gq.proto.v1.ChangeAmqp;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** One connection's operations on whole queues. Used in its strand. */
 final class QueueDeclarations {
@@ -115,7 +121,17 @@ final class QueueDeclarations {
                         + HexFormat.of().toHexDigits(context.newId())
                         + HexFormat.of().toHexDigits(context.newId())
                 : queue.name();
-        return declare(name, queue, QueueRules.declared(names, name, queue), ATTEMPTS);
+        return declare(name, queue, rules(name, queue), ATTEMPTS);
+    }
+
+    private QueueRules rules(String name, VirtualHost.Queue queue) {
+        Map<String, @Nullable Object> arguments = new HashMap<>(queue.arguments());
+        arguments.replaceAll((argument, value) -> Tables.text(value) != null ? Tables.text(value) : value);
+        try {
+            return QueueRules.declared(names, name, queue.durable(), arguments);
+        } catch (IllegalArgumentException e) {
+            throw ReplyCode.PRECONDITION_FAILED.because(String.valueOf(e.getMessage()));
+        }
     }
 
     private CompletableFuture<VirtualHost.QueueStatus> declare(
@@ -206,7 +222,15 @@ final class QueueDeclarations {
                 description,
                 declared.autoDelete(),
                 queue instanceof QueueRef.InMemory memory && memory.stored().getAutoDelete());
-        queue.rules().requireEquivalent(rules, !declared.exclusive(), description);
+        if (!declared.exclusive() && queue.rules().durable() != null) {
+            Equivalence.check(
+                    "durable", description, rules.durable(), queue.rules().durable());
+        }
+        Map<String, @Nullable String> received = rules.arguments();
+        queue.rules()
+                .arguments()
+                .forEach((argument, current) ->
+                        Equivalence.check(argument, description, received.get(argument), current));
     }
 
     CompletableFuture<VirtualHost.QueueStatus> inspect(String name) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class QueueHost {
     private final Runnable onUse;
     private final ByteBudget memory = new ByteBudget(MEMORY_BYTES_MAX);
     private final Map<Long, HostedQueue> queues = new ConcurrentHashMap<>();
-    private final Set<HostLink> links = ConcurrentHashMap.newKeySet();
+    private final Set<HostLink> links = new CopyOnWriteArraySet<>();
     private volatile boolean draining;
 
     /** @param onUse starts the calls of {@link #tick} and {@link #review} */

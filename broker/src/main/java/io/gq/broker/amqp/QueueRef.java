@@ -3,6 +3,7 @@ package io.gq.broker.amqp;
 import io.gq.amqp.service.VirtualHost;
 import io.gq.controller.image.ClusterImage.PlacedQueue;
 import io.gq.core.NodeId;
+import io.gq.core.amqp.QueueRules;
 import io.gq.proto.v1.AmqpMemoryQueue;
 import java.util.HexFormat;
 import java.util.Optional;

@@ -7,6 +7,7 @@ import io.gq.amqp.service.Strand;
 import io.gq.controller.image.QueueImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.queue.LeaseCursor;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
@@ -26,7 +27,7 @@ import io.gq.proto.v1.AmqpSettlement;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,7 +54,7 @@ final class ReplicatedStore implements QueueStore {
     private final QueueImage image;
     private final TopicSpec topic;
     private final PromptLetters letters;
-    private final Set<StreamFeed> feeds = new HashSet<>();
+    private final Set<StreamFeed> feeds = new LinkedHashSet<>();
     private CompletableFuture<Void> trimmed = completedFuture(null);
     private long appending;
 

@@ -3,16 +3,18 @@ package io.gq.broker.amqp;
 import io.gq.amqp.model.Message;
 import io.gq.amqp.model.Tables;
 import io.gq.controller.image.AmqpImage;
+import io.gq.core.amqp.Arguments;
+import io.gq.core.amqp.Binding;
 import io.gq.proto.v1.AmqpBinding;
 import io.gq.proto.v1.AmqpExchange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -21,15 +23,15 @@ import java.util.stream.Stream;
 final class Routing {
 
     static final String DIRECT = "direct";
-    static final String FANOUT = "fanout";
     static final String TOPIC = "topic";
     static final String HEADERS = "headers";
-    static final String MATCH = "x-match";
-    static final List<String> MATCHES = List.of("all", "any", "all-with-x", "any-with-x");
 
     private final AmqpImage topology;
     private final Message message;
     private final List<String> keys;
+
+    /** A large header is converted once, however many bindings ask for it. */
+    private final Map<String, String> headers = new HashMap<>();
 
     private Routing(AmqpImage topology, Message message) {
         this.topology = topology;
@@ -66,6 +68,12 @@ final class Routing {
         return queues;
     }
 
+    /** Whether a headers exchange knows the binding's kind of match. */
+    static boolean canMatch(AmqpExchange source, Binding binding) {
+        return !source.getType().equals(HEADERS)
+                || Binding.MATCHES.contains(binding.arguments().getOrDefault(Binding.MATCH, "all"));
+    }
+
     private List<AmqpBinding> matches(AmqpExchange exchange) {
         String source = exchange.getName();
         List<AmqpBinding> found = new ArrayList<>();
@@ -82,24 +90,25 @@ final class Routing {
     }
 
     private boolean matchesHeaders(AmqpBinding binding) {
-        Map<String, Object> wanted = binding.getArguments().isEmpty()
-                ? Map.of()
-                : Tables.decode(binding.getArguments().toByteArray());
-        String mode = Objects.requireNonNullElse(Tables.text(wanted.get(MATCH)), "all");
-        Stream<Map.Entry<String, Object>> conditions = wanted.entrySet().stream()
-                .filter(entry -> !entry.getKey().equals(MATCH)
-                        && (mode.endsWith("with-x") || !entry.getKey().startsWith("x-")));
+        String mode = binding.getArgumentsList().stream()
+                .filter(argument -> argument.getName().equals(Binding.MATCH))
+                .map(AmqpBinding.Argument::getValue)
+                .findAny()
+                .orElse("all");
+        Stream<AmqpBinding.Argument> conditions = binding.getArgumentsList().stream()
+                .filter(argument -> !argument.getName().equals(Binding.MATCH)
+                        && (mode.endsWith("with-x") || !argument.getName().startsWith("x-")));
         return mode.startsWith("any") ? conditions.anyMatch(this::hasHeader) : conditions.allMatch(this::hasHeader);
     }
 
-    /** A void value asks only that the header is present. Integers are equal whatever their widths. */
-    private boolean hasHeader(Map.Entry<String, Object> wanted) {
-        if (wanted.getValue() == null) {
-            return message.properties().hasHeader(wanted.getKey());
-        }
-        Object actual = message.properties().header(wanted.getKey());
-        Long number = Tables.integer(wanted.getValue());
-        return number != null ? number.equals(Tables.integer(actual)) : Objects.deepEquals(wanted.getValue(), actual);
+    private boolean hasHeader(AmqpBinding.Argument wanted) {
+        return message.properties().hasHeader(wanted.getName())
+                && (wanted.getValue().equals(Arguments.VOID)
+                        || wanted.getValue()
+                                .equals(headers.computeIfAbsent(
+                                        wanted.getName(),
+                                        name -> Tables.argument(
+                                                message.properties().header(name)))));
     }
 
     /** Walks an exchange's sorted binding keys as a trie, so that the cost depends on the matching patterns, and not on all. */

@@ -13,6 +13,7 @@ import io.gq.controller.image.TopicImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicService;
@@ -21,7 +22,6 @@ import io.gq.proto.v1.AmqpResponse;
 import io.gq.proto.v1.ChangeAmqp;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -31,10 +31,6 @@ import java.util.function.Supplier;
  * would otherwise drop and confirm the next message for a new binding. Thread-safe.
  */
 final class TopologyChanges {
-
-    /** Acknowledged messages stay this long, so that they can be replayed. */
-    private static final Map<String, String> TOPIC_CONFIG =
-            Map.of("retention_ms", Long.toString(Duration.ofHours(1).toMillis()));
 
     private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
 
@@ -72,7 +68,7 @@ final class TopologyChanges {
                                 : context.topics()
                                         .create(
                                                 principal,
-                                                new TopicService.NewTopic(name, 1, 0, TOPIC_CONFIG),
+                                                new TopicService.NewTopic(name, 1, 0, QueueRules.TOPIC_CONFIG),
                                                 CREATION_TIMEOUT))
                 .thenCompose(created -> changes.latest())
                 .thenCompose(image -> tolerating(ErrorCode.QUEUE_EXISTS, () -> {
@@ -95,7 +91,7 @@ final class TopologyChanges {
 
     /** The declaration that created the topic may be another client's, which is about to lose the race for the queue. */
     private boolean wasCreatedForQueue(TopicImage topic) {
-        return topic.config().entrySet().containsAll(TOPIC_CONFIG.entrySet())
+        return topic.config().entrySet().containsAll(QueueRules.TOPIC_CONFIG.entrySet())
                 && context.clock().millis() - topic.createdMs() < CREATION_TIMEOUT.toMillis();
     }
 

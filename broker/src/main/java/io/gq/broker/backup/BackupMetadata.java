@@ -34,6 +34,10 @@ final class BackupMetadata {
                 .clearTiering()
                 .clearAmqp()
                 .putAllTopicDefaults(topicDefaults);
+        if (whole.hasAmqp()) {
+            // In-memory queues end with their broker, and so do their bindings and the exchanges that only those keep.
+            kept.setAmqp(image.amqp().withoutQueues(queue -> true).toRecord());
+        }
         if (whole.hasSecurity()) {
             kept.getSecurityBuilder().clearSecret().clearLastRequestId();
         }

@@ -33,6 +33,7 @@ record MetadataInterceptor(ClusterService cluster) implements ServerInterceptor 
             "gq.v1.Security/",
             "gq.v1.Issuers/",
             "gq.v1.Routes/",
+            "gq.v1.Exchanges/",
             "gq.v1.Moves/",
             "gq.v1.Queues/Create",
             "gq.v1.Queues/Alter",

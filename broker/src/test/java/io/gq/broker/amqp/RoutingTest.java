@@ -2,13 +2,13 @@ package io.gq.broker.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.gq.amqp.model.Message;
 import io.gq.amqp.model.MessageProperties;
-import io.gq.amqp.model.Tables;
 import io.gq.controller.image.AmqpImage;
 import io.gq.controller.topic.QueueControl;
 import io.gq.core.TopicName;
+import io.gq.core.amqp.AmqpNames;
+import io.gq.core.amqp.Binding;
 import io.gq.proto.v1.AmqpBinding;
 import io.gq.proto.v1.AmqpExchange;
 import java.nio.ByteBuffer;
@@ -101,11 +101,16 @@ class RoutingTest {
     @Test
     void shouldMatchHeaders() {
         AmqpImage topology = AmqpImage.EMPTY;
-        for (String mode : Routing.MATCHES) {
-            byte[] arguments = Tables.encode(Map.of("x-match", mode, "size", 1, "kind", "pdf", "x-zone", "eu"));
-            topology = topology.with(binding("amq.headers", "", mode)
-                    .setArguments(ByteString.copyFrom(arguments))
-                    .build());
+        for (String mode : Binding.MATCHES) {
+            var arguments = TopologyMessages.toProto(new Binding(
+                            "",
+                            "",
+                            "",
+                            true,
+                            Map.of("x-match", mode, "size", "(integer) 1", "kind", "pdf", "x-zone", "eu")))
+                    .getArgumentsList();
+            topology = topology.with(
+                    binding("amq.headers", "", mode).addAllArguments(arguments).build());
         }
 
         assertThat(route(topology, "amq.headers", "", Map.of("size", 1L, "kind", "pdf")))

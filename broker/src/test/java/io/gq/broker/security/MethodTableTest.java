@@ -8,6 +8,7 @@ import io.gq.proto.v1.BackupsGrpc;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.ConfigGrpc;
 import io.gq.proto.v1.DiagnosticsGrpc;
+import io.gq.proto.v1.ExchangesGrpc;
 import io.gq.proto.v1.ForwardingGrpc;
 import io.gq.proto.v1.GroupsGrpc;
 import io.gq.proto.v1.HalfMessagesGrpc;
@@ -54,6 +55,7 @@ class MethodTableTest {
                         LoadsGrpc.getServiceDescriptor(),
                         RoutePeerGrpc.getServiceDescriptor(),
                         AmqpPeerGrpc.getServiceDescriptor(),
+                        ExchangesGrpc.getServiceDescriptor(),
                         RoutesGrpc.getServiceDescriptor(),
                         LoginGrpc.getServiceDescriptor(),
                         SecurityGrpc.getServiceDescriptor(),

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Make the cluster match a file of definitions.",
-            "Creates and changes the topics, queues, routes, named schedules and ACLs in the file, which has the format of gq-admin export. An omitted setting returns to its default.",
+            "Creates and changes the topics, queues, exchanges, bindings, routes, named schedules and ACLs in the file, which has the format of gq-admin export. An omitted setting returns to its default.",
             "Deletions, and changes that destroy data, need a confirmation on a terminal, and otherwise --yes. After a failure, run the command again to finish."
         })
 @CommandHelp(
@@ -99,7 +99,7 @@ public final class ApplyCommand extends ClientCommand {
             confirm(
                     destructive(plan),
                     () -> Planner.plan(cluster, definitions, prune).join());
-            Plan.Outcome outcome = apply(plan, cluster);
+            Plan.Outcome outcome = apply(plan, cluster, new ProgressLine(terminal, !common.json()));
             reply(report.json(outcome), report.text(outcome));
             BrokerException error = outcome.error();
             if (error != null) {
@@ -109,7 +109,7 @@ public final class ApplyCommand extends ClientCommand {
         }
     }
 
-    private static void rehearse(Plan plan, GqClient dry, Duration limit) {
+    static void rehearse(Plan plan, GqClient dry, Duration limit) {
         try (SdkAccess cluster = new SdkAccess(dry, limit, true)) {
             Plan.Outcome outcome = plan.apply(cluster, change -> {}).join();
             BrokerException error = outcome.error();
@@ -176,13 +176,14 @@ public final class ApplyCommand extends ClientCommand {
                 String[] names = change.name().split("/", 2);
                 pins().schedule(names[0], names[1]);
             }
-            case ACL -> {} // it is identified by its content
+            case ACL, EXCHANGE, BINDING -> {} // they have no ids
         }
     }
 
-    private Plan.Outcome apply(Plan plan, SdkAccess cluster) {
+    /** Closes the progress line. */
+    static Plan.Outcome apply(Plan plan, SdkAccess cluster, ProgressLine progress) {
         AtomicInteger applied = new AtomicInteger();
-        try (ProgressLine progress = new ProgressLine(terminal, !common.json())) {
+        try (progress) {
             return plan.apply(cluster, change -> {
                         int count = applied.incrementAndGet();
                         progress.show(() ->

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Print the cluster's definitions as YAML.",
-            "They are its topics, queues, routes, named schedules and ACLs, in the format that gq-admin apply reads. Records, offsets and users are not included."
+            "They are its topics, queues, exchanges, bindings, routes, named schedules and ACLs, in the format that gq-admin apply reads. Records, offsets and users are not included."
         })
 @CommandHelp(
         subject = Subject.BACKUP,

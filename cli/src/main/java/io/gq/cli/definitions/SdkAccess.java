@@ -18,7 +18,10 @@ import io.gq.client.queue.QueueDescription;
 import io.gq.client.queue.Queues;
 import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
+import io.gq.core.amqp.Binding;
+import io.gq.core.amqp.Exchange;
 import io.gq.core.definitions.ClusterAccess;
+import io.gq.core.definitions.ExchangeAccess;
 import io.gq.core.definitions.QueueEntry;
 import io.gq.core.definitions.RouteEntry;
 import io.gq.core.definitions.ScheduleEntry;
@@ -355,5 +358,40 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+    }
+
+    @Override
+    public ExchangeAccess exchanges() {
+        return new ExchangeAccess() {
+            @Override
+            public CompletableFuture<List<Exchange>> list() {
+                return call(() -> admin.exchanges().list());
+            }
+
+            @Override
+            public CompletableFuture<List<Binding>> bindings() {
+                return call(() -> admin.exchanges().bindings(false));
+            }
+
+            @Override
+            public CompletableFuture<?> create(Exchange exchange) {
+                return change(() -> admin.exchanges().create(exchange));
+            }
+
+            @Override
+            public CompletableFuture<?> delete(String name) {
+                return change(() -> admin.exchanges().delete(name));
+            }
+
+            @Override
+            public CompletableFuture<?> bind(Binding binding) {
+                return change(() -> admin.exchanges().bind(binding));
+            }
+
+            @Override
+            public CompletableFuture<?> unbind(Binding binding) {
+                return change(() -> admin.exchanges().unbind(binding));
+            }
+        };
     }
 }

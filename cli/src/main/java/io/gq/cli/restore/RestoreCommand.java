@@ -127,7 +127,15 @@ public final class RestoreCommand extends ClientCommand {
         Loads loads = client.loads().within(limit);
         RestorePlan plan = new PlanValidation(loads, admin, reader, scope, cluster)
                 .run(draft, metadata, new PlanValidation.Groups(groups, groupSettings));
+        ExchangeRestore exchanges = ExchangeRestore.plan(metadata, plan, scope.everything(), admin.exchanges()::list);
+        if (!exchanges.exchanges().isEmpty()) {
+            validate(dry -> dry.admin()
+                    .within(limit)
+                    .exchanges()
+                    .create(exchanges.exchanges().get(0)));
+        }
         List<String> notices = new ArrayList<>(plan.notices());
+        notices.addAll(exchanges.notices());
         notices.addAll(securityNotices);
         notices.addAll(new AccessChanges(savedAcls, presentAcls, scope.withSecurity()).notices(plan, metadata));
         notices.forEach(notice -> common.remark(terminal, "note: " + notice));
@@ -147,11 +155,12 @@ public final class RestoreCommand extends ClientCommand {
                 }
                 topics.open();
             });
+            exchanges.run(admin.exchanges(), wait);
         }
         int groupCount =
                 (int) groups.values().stream().flatMap(Set::stream).distinct().count();
         return new RestoreReport(
-                manifest, plan, dryRun, groupCount, saved.users().size(), saved.acls(), notices);
+                manifest, plan, exchanges, dryRun, groupCount, saved.users().size(), saved.acls(), notices);
     }
 
     /** Names the topics in the error itself, because the JSON output has no remarks. */

@@ -9,7 +9,14 @@ import java.util.List;
 
 /** The result of a restore or a dry run, as JSON and as text. */
 record RestoreReport(
-        Manifest manifest, RestorePlan plan, boolean dryRun, int groups, int users, int acls, List<String> notices) {
+        Manifest manifest,
+        RestorePlan plan,
+        ExchangeRestore exchanges,
+        boolean dryRun,
+        int groups,
+        int users,
+        int acls,
+        List<String> notices) {
 
     JsonObject json() {
         return JsonObject.of("dry_run", dryRun)
@@ -20,6 +27,8 @@ record RestoreReport(
                 .with(
                         "routes",
                         plan.routes().stream().map(BackupMetadata.Route::name).toList())
+                .with("exchanges", exchanges.exchanges().size())
+                .with("bindings", exchanges.bindings().size())
                 .with("omitted_topics", OmittedTopics.json(manifest.omitted()))
                 .with("groups", groups)
                 .with("users", users)
@@ -58,7 +67,8 @@ record RestoreReport(
     String summary() {
         return (dryRun ? "would restore " : "restored ")
                 + Amounts.count(plan.pending().size(), "topic") + " (" + Amounts.size(plan.bytes()) + "), "
-                + Amounts.count(plan.routes().size(), "route") + ", " + Amounts.count(groups, "group") + ", "
+                + exchangeCounts() + Amounts.count(plan.routes().size(), "route") + ", "
+                + Amounts.count(groups, "group") + ", "
                 + Amounts.count(users, "user") + " and " + Amounts.count(acls, "ACL") + " from "
                 + BackupText.point(manifest);
     }
@@ -73,5 +83,12 @@ record RestoreReport(
             case RESUME -> dryRun ? "to resume" : "resumed";
             case NONE -> "restored earlier";
         };
+    }
+
+    private String exchangeCounts() {
+        return exchanges.exchanges().isEmpty() && exchanges.bindings().isEmpty()
+                ? ""
+                : Amounts.count(exchanges.exchanges().size(), "exchange") + ", "
+                        + Amounts.count(exchanges.bindings().size(), "binding") + ", ";
     }
 }

@@ -9,6 +9,7 @@ public enum Subject {
     TRANSACTIONS("Transactions"),
     QUEUES("Queues"),
     JOBS("Jobs and schedules"),
+    AMQP("AMQP exchanges"),
     CLUSTER("Cluster"),
     SECURITY("Security"),
     BACKUP("Backup and migration"),

@@ -385,6 +385,11 @@ public final class Admin implements AutoCloseable {
         return new Routes(this);
     }
 
+    /** Returns the operations on AMQP's exchanges and bindings, with this client's timeout. */
+    public Exchanges exchanges() {
+        return new Exchanges(this);
+    }
+
     /** Returns the operations that delete a topic's oldest records. */
     public Deletions deletions() {
         return new Deletions(runtime, timeout);

@@ -22,6 +22,8 @@ final class DryRunInterceptor implements ClientInterceptor {
             "gq.v1.Admin/ListTopics",
             "gq.v1.Admin/DescribeTopic",
             "gq.v1.Admin/DescribeCluster",
+            "gq.v1.Exchanges/List",
+            "gq.v1.Exchanges/ListBindings",
             "gq.v1.Groups/Committed",
             "gq.v1.Groups/Describe",
             "gq.v1.Groups/List",

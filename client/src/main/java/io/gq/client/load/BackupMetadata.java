@@ -26,13 +26,24 @@ public record BackupMetadata(
         List<Route> routes,
         Map<String, Map<String, String>> groupSettings,
         BackupSecurity security,
-        Map<String, String> topicDefaults) {
+        Map<String, String> topicDefaults,
+        BackupExchanges exchanges) {
 
     public BackupMetadata {
         topics = Map.copyOf(topics);
         routes = List.copyOf(routes);
         groupSettings = Map.copyOf(groupSettings);
         topicDefaults = Map.copyOf(topicDefaults);
+    }
+
+    /** Describes metadata without exchanges. */
+    public BackupMetadata(
+            Map<String, Topic> topics,
+            List<Route> routes,
+            Map<String, Map<String, String>> groupSettings,
+            BackupSecurity security,
+            Map<String, String> topicDefaults) {
+        this(topics, routes, groupSettings, security, topicDefaults, BackupExchanges.NONE);
     }
 
     /** Describes metadata without topic defaults. */
@@ -83,7 +94,12 @@ public record BackupMetadata(
         List<Route> routes =
                 image.getRoutesList().stream().map(BackupMetadata::route).toList();
         return new BackupMetadata(
-                topics, routes, groups, BackupSecurity.of(image.getSecurity()), image.getTopicDefaultsMap());
+                topics,
+                routes,
+                groups,
+                BackupSecurity.of(image.getSecurity()),
+                image.getTopicDefaultsMap(),
+                BackupExchanges.of(image.getAmqp()));
     }
 
     private static Topic topic(TopicRecord topic) {

@@ -72,6 +72,7 @@ public record RestApi(Routes routes, Cluster cluster, Cluster dryRuns) {
         new TransactionsResource(cluster, coordinators).register(routes);
         queues.register(routes);
         new RoutesResource(cluster).register(routes);
+        new ExchangesResource(cluster).register(routes);
         WorkersResource workers = new WorkersResource(cluster);
         workers.register(routes);
         new DeadLettersResource(cluster).register(routes);

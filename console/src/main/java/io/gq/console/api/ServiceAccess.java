@@ -3,7 +3,10 @@ package io.gq.console.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.core.ErrorCode;
+import io.gq.core.amqp.Binding;
+import io.gq.core.amqp.Exchange;
 import io.gq.core.definitions.ClusterAccess;
+import io.gq.core.definitions.ExchangeAccess;
 import io.gq.core.definitions.QueueEntry;
 import io.gq.core.definitions.RouteEntry;
 import io.gq.core.definitions.ScheduleEntry;
@@ -240,5 +243,40 @@ record ServiceAccess(Cluster cluster, ScheduleDefinitions named, Principal princ
     public CompletableFuture<?> deleteAcls(List<Acl> acls) {
         return call(services -> security()
                 .deleteAcls(principal, acls.stream().map(AclFilter::of).toList()));
+    }
+
+    @Override
+    public ExchangeAccess exchanges() {
+        return new ExchangeAccess() {
+            @Override
+            public CompletableFuture<List<Exchange>> list() {
+                return read(() -> cluster.backend().exchanges().list(principal));
+            }
+
+            @Override
+            public CompletableFuture<List<Binding>> bindings() {
+                return read(() -> cluster.backend().exchanges().bindings(principal, false, null, Integer.MAX_VALUE));
+            }
+
+            @Override
+            public CompletableFuture<?> create(Exchange exchange) {
+                return call(services -> cluster.backend().exchanges().create(principal, exchange));
+            }
+
+            @Override
+            public CompletableFuture<?> delete(String name) {
+                return call(services -> cluster.backend().exchanges().delete(principal, name));
+            }
+
+            @Override
+            public CompletableFuture<?> bind(Binding binding) {
+                return call(services -> cluster.backend().exchanges().bind(principal, binding));
+            }
+
+            @Override
+            public CompletableFuture<?> unbind(Binding binding) {
+                return call(services -> cluster.backend().exchanges().unbind(principal, binding));
+            }
+        };
     }
 }

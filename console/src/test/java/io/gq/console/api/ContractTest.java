@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 class ContractTest {
 
     /** Defining routes and calls uses no service. */
-    private final Backend none =
-            new Backend(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+    private final Backend none = new Backend(
+            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     private final RestApi api = RestApi.create(Gateway.of(none), Gateway.forDryRuns(none));
 

@@ -104,6 +104,7 @@ class DryRunInstanceTest {
                 null,
                 null,
                 null,
+                null,
                 new OtherBroker(),
                 Runnable::run,
                 Runnable::run,

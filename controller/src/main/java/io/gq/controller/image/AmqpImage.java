@@ -1,6 +1,7 @@
 package io.gq.controller.image;
 
 import com.google.protobuf.ByteString;
+import io.gq.core.amqp.Exchange;
 import io.gq.proto.v1.AmqpBinding;
 import io.gq.proto.v1.AmqpExchange;
 import io.gq.proto.v1.AmqpMemoryQueue;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -24,20 +24,7 @@ public final class AmqpImage {
     private static final Comparator<AmqpBinding> BY_SOURCE = Comparator.comparing(AmqpBinding::getSource)
             .thenComparing(AmqpBinding::getRoutingKey)
             .thenComparing(BY_DESTINATION_FIELDS)
-            .thenComparing(AmqpBinding::getArguments, ByteString.unsignedLexicographicalComparator());
-
-    /** Every virtual host has these, with their types. */
-    private static final Map<String, String> PREDECLARED = Map.of(
-            "amq.direct",
-            "direct",
-            "amq.fanout",
-            "fanout",
-            "amq.topic",
-            "topic",
-            "amq.headers",
-            "headers",
-            "amq.match",
-            "headers");
+            .thenComparing(AmqpImage::argumentBytes, ByteString.unsignedLexicographicalComparator());
 
     public static final AmqpImage EMPTY = new AmqpImage(
             PersistentMap.empty(Comparator.naturalOrder()),
@@ -63,6 +50,15 @@ public final class AmqpImage {
         this.bySource = bySource;
         this.byDestination = byDestination;
         this.bindingBytes = bindingBytes;
+    }
+
+    private static ByteString argumentBytes(AmqpBinding binding) {
+        return binding.getArgumentsCount() == 0
+                ? ByteString.EMPTY
+                : AmqpBinding.newBuilder()
+                        .addAllArguments(binding.getArgumentsList())
+                        .build()
+                        .toByteString();
     }
 
     public boolean isEmpty() {
@@ -91,13 +87,8 @@ public final class AmqpImage {
         if (declared != null) {
             return Optional.of(declared);
         }
-        int start = name.lastIndexOf("amq.");
-        String type = start == 0 || (start > 0 && name.charAt(start - 1) == '.')
-                ? PREDECLARED.get(name.substring(start))
-                : null;
-        return type == null
-                ? Optional.empty()
-                : Optional.of(AmqpExchange.newBuilder()
+        return Exchange.predeclaredType(name)
+                .map(type -> AmqpExchange.newBuilder()
                         .setName(name)
                         .setType(type)
                         .setDurable(true)
@@ -125,6 +116,18 @@ public final class AmqpImage {
     /** By source and routing key. */
     public List<AmqpBinding> bindings() {
         return bySource.values();
+    }
+
+    /** Returns the first of the selected bindings that follow one, which need not exist. */
+    public List<AmqpBinding> bindingsAfter(AmqpBinding after, Predicate<AmqpBinding> selected, int max) {
+        List<AmqpBinding> found = new ArrayList<>();
+        bySource.visitFrom(after, binding -> {
+            if (!binding.equals(after) && selected.test(binding)) {
+                found.add(binding);
+            }
+            return found.size() < max;
+        });
+        return found;
     }
 
     public List<AmqpBinding> bindingsFrom(String source) {
@@ -209,7 +212,7 @@ public final class AmqpImage {
                 : unbound;
     }
 
-    AmqpImage withoutQueues(Predicate<AmqpMemoryQueue> removed) {
+    public AmqpImage withoutQueues(Predicate<AmqpMemoryQueue> removed) {
         AmqpImage image = this;
         for (AmqpMemoryQueue queue : queues()) {
             image = removed.test(queue) ? image.withoutQueue(queue.getName()) : image;

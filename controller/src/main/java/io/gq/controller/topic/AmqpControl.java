@@ -78,7 +78,12 @@ public final class AmqpControl {
         } else {
             require(amqp.exchange(destination).isPresent(), "exchange", destination);
         }
-        checkLimit("bytes of a binding's arguments", binding.getArguments().size(), ARGUMENT_BYTES_MAX);
+        checkLimit(
+                "bytes of a binding's arguments",
+                binding.getArgumentsList().stream()
+                        .mapToLong(argument -> argument.getSerializedSize() + 2L)
+                        .sum(),
+                ARGUMENT_BYTES_MAX);
         checkLimit("number of bindings", amqp.bindingCount() + 1L, BINDINGS_MAX);
         checkLimit("bytes of all bindings", amqp.bindingBytes() + binding.getSerializedSize(), BINDING_BYTES_MAX);
         return amqp.with(binding);

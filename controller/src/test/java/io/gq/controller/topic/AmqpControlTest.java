@@ -2,7 +2,6 @@ package io.gq.controller.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImageCodec;
@@ -137,11 +136,11 @@ class AmqpControlTest {
         apply(exchange("x", false));
         apply(bind("x", "amq.direct", false));
         ChangeAmqp.Builder large = bind("x", "amq.topic", false);
-        large.getBindBuilder().setArguments(ByteString.copyFrom(new byte[AmqpControl.ARGUMENT_BYTES_MAX + 1]));
+        large.getBindBuilder().addArgumentsBuilder().setValue("x".repeat(AmqpControl.ARGUMENT_BYTES_MAX));
 
         assertThat(decide(bind("x", "q", true)).message()).isEqualTo("no queue 'q'");
         assertThat(decide(bind("myamq.direct", "x", false)).message()).isEqualTo("no exchange 'myamq.direct'");
-        assertThat(decide(large).message()).contains("arguments: 4097");
+        assertThat(decide(large).message()).contains("arguments: 4101");
         assertThat(decide(ChangeAmqp.newBuilder()
                                 .setDeleteExchange(ChangeAmqp.DeleteExchange.newBuilder()
                                         .setName("x")

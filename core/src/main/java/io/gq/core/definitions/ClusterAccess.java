@@ -89,4 +89,9 @@ public interface ClusterAccess {
     CompletableFuture<?> createAcls(List<Acl> acls);
 
     CompletableFuture<?> deleteAcls(List<Acl> acls);
+
+    /** With this default, the cluster has no exchanges and rejects their changes. */
+    default ExchangeAccess exchanges() {
+        return ExchangeAccess.NONE;
+    }
 }

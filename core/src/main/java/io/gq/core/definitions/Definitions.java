@@ -1,5 +1,7 @@
 package io.gq.core.definitions;
 
+import io.gq.core.amqp.Binding;
+import io.gq.core.amqp.Exchange;
 import io.gq.core.security.Acl;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,23 @@ public record Definitions(
         @Nullable List<RouteEntry> routes,
         @Nullable List<ScheduleEntry> schedules,
         @Nullable List<Acl> acls,
-        Map<String, Integer> lines) {
+        Map<String, Integer> lines,
+        @Nullable List<Exchange> exchanges,
+        @Nullable List<Binding> bindings) {
+
+    /** Describes a document without AMQP's sections. */
+    public Definitions(
+            boolean partial,
+            List<String> warnings,
+            Map<String, String> topicDefaults,
+            @Nullable List<TopicEntry> topics,
+            @Nullable List<QueueEntry> queues,
+            @Nullable List<RouteEntry> routes,
+            @Nullable List<ScheduleEntry> schedules,
+            @Nullable List<Acl> acls,
+            Map<String, Integer> lines) {
+        this(partial, warnings, topicDefaults, topics, queues, routes, schedules, acls, lines, null, null);
+    }
 
     static final int VERSION = 1;
 

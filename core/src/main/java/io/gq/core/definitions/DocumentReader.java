@@ -6,6 +6,8 @@ import io.gq.core.QueueLimits;
 import io.gq.core.QueueRange;
 import io.gq.core.Rate;
 import io.gq.core.TopicName;
+import io.gq.core.amqp.Binding;
+import io.gq.core.amqp.Exchange;
 import io.gq.core.queue.JobTopics;
 import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueuePolicy;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class DocumentReader {
 
     private static final List<String> DOCUMENT =
-            names("version partial warnings topic_defaults topics queues routes schedules acls");
+            names("version partial warnings topic_defaults topics queues routes schedules acls exchanges bindings");
     private static final List<String> TOPIC = names("name partitions replicas config");
     private static final List<String> QUEUE =
             names("name topic jobs by_key priorities dead_letter_topic lease max_attempts"
@@ -83,7 +85,9 @@ public final class DocumentReader {
                 section(fields, Kind.ROUTE, DocumentReader::route, RouteEntry::name),
                 section(fields, Kind.SCHEDULE, DocumentReader::schedule, ScheduleEntry::id),
                 section(fields, Kind.ACL, DocumentReader::acl, Acl::toString),
-                lines);
+                lines,
+                section(fields, Kind.EXCHANGE, ExchangeFields::exchange, Exchange::name),
+                section(fields, Kind.BINDING, ExchangeFields::binding, Binding::toString));
     }
 
     private static String version(String text) {
@@ -107,7 +111,7 @@ public final class DocumentReader {
         });
     }
 
-    private static Map<String, String> settings(Fields parent, String name, BinaryOperator<String> canonical) {
+    static Map<String, String> settings(Fields parent, String name, BinaryOperator<String> canonical) {
         Map<String, String> settings = new TreeMap<>();
         Node node = parent.node(name);
         if (node != null) {

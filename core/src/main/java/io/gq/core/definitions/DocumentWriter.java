@@ -41,6 +41,13 @@ public final class DocumentWriter {
             Map.entry("headers", List.of()),
             Map.entry("skip_if_open", false),
             Map.entry("paused", false),
+            Map.entry("durable", true),
+            Map.entry("auto_delete", false),
+            Map.entry("internal", false),
+            Map.entry("alternate", ""),
+            Map.entry("delayed", false),
+            Map.entry("routing_key", ""),
+            Map.entry("arguments", Map.of()),
             Map.entry("permission", "allow"),
             Map.entry("pattern", "literal"),
             Map.entry("host", Acl.WILDCARD));
@@ -59,6 +66,8 @@ public final class DocumentWriter {
         document.put("topic_defaults", settings(definitions.topicDefaults()));
         section(document, Kind.TOPIC, definitions.topics(), DocumentWriter::fields);
         section(document, Kind.QUEUE, definitions.queues(), DocumentWriter::brief);
+        section(document, Kind.EXCHANGE, definitions.exchanges(), ExchangeFields::write);
+        section(document, Kind.BINDING, definitions.bindings(), ExchangeFields::write);
         section(document, Kind.ROUTE, definitions.routes(), DocumentWriter::brief);
         section(document, Kind.SCHEDULE, definitions.schedules(), DocumentWriter::fields);
         section(document, Kind.ACL, definitions.acls(), DocumentWriter::fields);

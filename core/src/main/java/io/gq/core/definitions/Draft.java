@@ -22,6 +22,9 @@ final class Draft {
         CREATE_ACLS(1),
         TOPICS(Calls.PARALLEL),
         QUEUES(Calls.PARALLEL),
+        EXCHANGES(Calls.PARALLEL),
+        BINDINGS(Calls.PARALLEL),
+
         /** Whether a route closes a cycle depends on the routes before it. */
         ROUTES(1),
         SCHEDULES(Calls.PARALLEL),

@@ -62,8 +62,9 @@ public final class Export {
         return Calls.forEach(open, Calls.PARALLEL, this::readSchedules)
                 .thenCompose(done -> Calls.forEach(List.copyOf(schedules.keySet()), Calls.PARALLEL, this::findUnnamed))
                 .thenCompose(done -> Calls.tolerating(code -> code == ErrorCode.UNAUTHORIZED, cluster::acls))
-                .thenApply(acls ->
-                        document(acls.map(all -> all.stream().sorted().toList()).orElse(null)));
+                .thenCompose(acls -> ExchangeState.read(cluster)
+                        .thenApply(exchanges -> document(
+                                acls.map(all -> all.stream().sorted().toList()).orElse(null), exchanges)));
     }
 
     private CompletableFuture<?> readSchedules(Topic topic) {
@@ -85,7 +86,9 @@ public final class Export {
                 });
     }
 
-    private Definitions document(@Nullable List<Acl> acls) {
+    /** A cluster that does not use AMQP gets neither of its sections, so that older tools can read the document. */
+    private Definitions document(@Nullable List<Acl> acls, ExchangeState exchanges) {
+        boolean usesAmqp = !exchanges.equals(ExchangeState.NONE);
         Map<String, String> defaults = new TreeMap<>(state.defaultSettings());
         defaults.keySet().retainAll(TopicSettings.WITH_CLUSTER_DEFAULT);
         List<QueueEntry> queues = state.queues().values().stream()
@@ -108,7 +111,9 @@ public final class Export {
                 List.copyOf(state.routes().values()),
                 named,
                 acls,
-                Map.of());
+                Map.of(),
+                usesAmqp ? exchanges.exchanges() : null,
+                usesAmqp ? exchanges.bindings() : null);
     }
 
     private static ScheduleEntry withoutImpliedPartition(ScheduleEntry schedule, Topic topic) {

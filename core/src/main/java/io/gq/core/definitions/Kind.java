@@ -8,7 +8,9 @@ public enum Kind {
     QUEUE,
     ROUTE,
     SCHEDULE,
-    ACL;
+    ACL,
+    EXCHANGE,
+    BINDING;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);

@@ -31,16 +31,19 @@ public final class Planner {
         return (prune ? checkPruning(cluster, document) : completedFuture(true))
                 .thenCompose(allowed -> ClusterState.read(cluster))
                 .thenCompose(state -> schedules(cluster, document, state, prune)
-                        .thenCompose(schedules -> acls(cluster, document, prune).thenCompose(acls -> {
-                            Comparison comparison = new Comparison(document, state, schedules, prune);
-                            Draft draft = new Draft(document);
-                            new TopicPlanner(comparison, draft).plan();
-                            new QueuePlanner(comparison, draft).plan();
-                            new RoutePlanner(comparison, draft).plan();
-                            new SchedulePlanner(comparison, draft, cluster.now()).plan();
-                            new AclPlanner(comparison, draft).plan(acls);
-                            return draft.finish(cluster);
-                        })));
+                        .thenCompose(schedules -> acls(cluster, document, prune)
+                                .thenCompose(acls -> exchanges(cluster, document)
+                                        .thenCompose(exchanges -> {
+                                            Comparison comparison = new Comparison(document, state, schedules, prune);
+                                            Draft draft = new Draft(document);
+                                            new TopicPlanner(comparison, draft).plan();
+                                            new QueuePlanner(comparison, draft).plan();
+                                            new ExchangePlanner(comparison, draft, exchanges).plan();
+                                            new RoutePlanner(comparison, draft).plan();
+                                            new SchedulePlanner(comparison, draft, cluster.now()).plan();
+                                            new AclPlanner(comparison, draft).plan(acls);
+                                            return draft.finish(cluster);
+                                        }))));
     }
 
     private static CompletableFuture<Boolean> checkPruning(ClusterAccess cluster, Definitions document) {
@@ -94,5 +97,11 @@ public final class Planner {
         return Calls.attempt(cluster::acls).exceptionally(failure -> {
             throw Calls.prefixed("Cannot compare the section acls: ", failure);
         });
+    }
+
+    private static CompletableFuture<ExchangeState> exchanges(ClusterAccess cluster, Definitions document) {
+        return document.exchanges() == null && document.bindings() == null
+                ? completedFuture(ExchangeState.NONE)
+                : ExchangeState.read(cluster);
     }
 }

@@ -3,6 +3,7 @@ package io.gq.gateway.cluster;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.ActivityService;
 import io.gq.core.service.ConfigService;
+import io.gq.core.service.ExchangeService;
 import io.gq.core.service.MaintenanceService;
 import io.gq.core.service.OperationsService;
 import io.gq.core.service.Services;
@@ -33,6 +34,7 @@ public record Backend(
         ActivityService activity,
         MaintenanceService maintenance,
         ConfigService config,
+        ExchangeService exchanges,
         IntConsumer producedBytes,
         LongConsumer consumedBytes,
         Consumer<ByteBuffer> headerCheck,

@@ -64,6 +64,7 @@ final class ForwardedAbsenceTest {
                 null,
                 null,
                 null,
+                null,
                 Runnable::run,
                 Runnable::run,
                 null,

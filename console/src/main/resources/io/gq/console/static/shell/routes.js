@@ -4,6 +4,7 @@ import { brokersScreen } from '../screens/cluster/brokers.js';
 import { connectionsScreen } from '../screens/cluster/connections.js';
 import { doctorScreen } from '../screens/cluster/doctor.js';
 import { partitionsScreen } from '../screens/cluster/partitions.js';
+import { exchangesScreen } from '../screens/exchanges/list.js';
 import { groupScreen } from '../screens/groups/group.js';
 import { groupsScreen } from '../screens/groups/list.js';
 import { batchScreen } from '../screens/jobs/batch.js';
@@ -44,6 +45,7 @@ const ROUTES = {
   queues: queuesScreen,
   'queues/*': queueScreen,
   'queues/*/dead-letters/*': deadLetterScreen,
+  exchanges: exchangesScreen,
   jobs: jobQueuesScreen,
   'jobs/*': jobsScreen,
   'jobs/*/*': jobScreen,

@@ -8,6 +8,7 @@ export const SECTIONS = [
   { name: 'transactions', key: 'x' },
   { name: 'routes', key: 'r' },
   { name: 'queues', key: 'q', heading: 'Work' },
+  { name: 'exchanges', key: 'e' },
   { name: 'jobs', key: 'j' },
   { name: 'schedules', key: 's' },
   { name: 'brokers', key: 'b', heading: 'Cluster' },

@@ -8,6 +8,7 @@ const PATHS = {
   transactions: 'M7 4H4v16h3M17 4h3v16h-3M8.5 12l2.5 3 4.5-6',
   routes: 'M3 12h6l5-6h7M9 12l5 6h7M18 3l3 3-3 3M18 15l3 3-3 3',
   queues: 'M3 13l3-8h12l3 8v6H3zh5l2 3h4l2-3h5',
+  exchanges: 'M3 12h5M12 8a4 4 0 1 0 .01 0M16 12h5M15 9l5-4M15 15l5 4',
   jobs: 'M13 3L5 14h6v7l8-11h-6z',
   schedules: `${RING}M12 7v5l3 2`,
   partitions: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',

@@ -72,6 +72,10 @@ class AccessControlTest {
     private static final Set<String> FILTERED = Set.of(
             "gq.v1.Admin/ListTopics",
             "gq.v1.Broker/WatchLeaders",
+            "gq.v1.Exchanges/List",
+            "gq.v1.Exchanges/ListBindings",
+            "GET /exchanges",
+            "GET /bindings",
             "gq.v1.Groups/List",
             "gq.v1.Queues/List",
             "gq.v1.Security/ListTokens",
@@ -158,6 +162,8 @@ class AccessControlTest {
                         "/queues/vault/jobs/vault",
                         "/groups",
                         "/moves",
+                        "/exchanges",
+                        "/bindings",
                         "/acls",
                         "/issuers",
                         "/settings")

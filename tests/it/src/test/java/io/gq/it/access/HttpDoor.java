@@ -48,6 +48,8 @@ record HttpDoor(Vault vault, int node) implements Door {
             case "POST /topics/{topic}/produce" -> "{'items':[{}]}";
             case "POST /groups/{group}/poll" -> "{'member':'m','topics':['vault']}";
             case "POST /groups/{group}/leave" -> "{'member':'m'}";
+            case "POST /exchanges" -> "{'name':'vault','type':'direct'}";
+            case "POST /bindings", "POST /bindings/delete" -> "{'source':'vault','queue':'vault'}";
             case "POST /users" -> "{'name':'intruder'}";
             case "PUT /users/{user}/password" -> "{'generate_password':true}";
             case "POST /tokens" -> "{'owner':'vault'}";
@@ -75,7 +77,7 @@ record HttpDoor(Vault vault, int node) implements Door {
     public List<Call> calls() {
         // Defining the routes uses no service.
         Backend none = new Backend(
-                null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+                null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
         Routes routes =
                 RestApi.create(Gateway.of(none), Gateway.forDryRuns(none)).routes();
         return routes.all().stream()

@@ -126,6 +126,8 @@ final class Vault implements AutoCloseable {
         TransactionalProducer producer =
                 client.producer().transactionTimeout(Duration.ofHours(1)).buildTransactional(VAULT);
         admin("PUT", "/topics/ledger", "{}");
+        admin("POST", "/exchanges", "{'name':'vault.in','type':'direct'}");
+        admin("POST", "/bindings", "{'source':'vault.in','exchange':'amq.fanout'}");
         client.admin()
                 .routes()
                 .create(new NewRoute(

@@ -129,6 +129,10 @@ class DryRunMethodsTest {
             Routes/Alter PASSED name: "copy" spec {default_target: "logs"}
             Routes/SetPaused PASSED name: "copy" paused: true
             Routes/Delete PASSED name: "copy"
+            Exchanges/Create PASSED name: "fresh" type: "topic"
+            Exchanges/Delete PASSED name: "events"
+            Exchanges/Bind PASSED source: "events" destination: "amq.direct"
+            Exchanges/Unbind PASSED source: "events" destination: "amq.fanout"
             Schedules/Put PASSED topic: "logs" name: "fresh" batch: "$RECURRING"
             Schedules/Control PASSED topic: "logs" name: "nightly" control: SCHEDULE_CONTROL_PAUSE
             Schedules/Control PASSED topic: "logs" name: "nightly" control: SCHEDULE_CONTROL_FIRE
@@ -338,6 +342,8 @@ class DryRunMethodsTest {
                 "gq produce mail-dead <<< v",
                 "gq-admin create-route copy --from idle --default spare --dead-letter-topic mail-dead",
                 "gq-admin reset-offsets readers --topic logs --to-earliest --undo-file " + folder.resolve("undo"),
+                "gq-admin create-exchange events",
+                "gq-admin create-binding events --exchange amq.fanout",
                 "gq-admin set-tenant acme",
                 "gq-admin create-user ann",
                 "gq-admin grant ann --operation read --topic logs");

@@ -97,6 +97,19 @@ class DryRunTest {
             0 gq-admin pause-route copy
             0 gq-admin resume-route copy
             0 gq-admin delete-route copy
+            0 gq-admin create-exchange events --type topic
+            1 gq-admin create-exchange events --type fanout
+            1 gq-admin create-exchange other --type round-robin
+            0 gq-admin create-binding events --exchange amq.fanout --key a.b
+            1 gq-admin create-binding events --queue mail
+            3 gq-admin create-binding events --queue none
+            3 gq-admin create-binding none --exchange events
+            0 gq-admin delete-binding events --exchange amq.fanout --key a.b
+            3 gq-admin delete-binding events --exchange amq.fanout --key a.b
+            0 gq-admin delete-exchange events
+            3 gq-admin delete-exchange events
+            1 gq-admin delete-exchange amq.topic
+            0 gq-admin import-rabbitmq <<< {"queues": [{"name": "imported"}]}
             0 gq-admin purge-queue fresh
             0 gq schedule create logs v --name nightly --every 30d
             1 gq schedule create logs v --name never --cron '61 * * * *'
@@ -174,6 +187,10 @@ class DryRunTest {
             gq-admin pause-route copy
             gq-admin resume-route copy
             gq-admin delete-route copy
+            gq-admin create-exchange events
+            gq-admin delete-exchange events
+            gq-admin create-binding amq.topic --exchange amq.fanout
+            gq-admin delete-binding amq.topic --exchange amq.fanout
             gq-admin abort-transaction --topic logs --partition 0 --producer-id 7
             gq-admin create-user eve --no-password
             gq-admin alter-user viewer --roles staff

@@ -197,6 +197,7 @@ class RestApiBenchmark {
                 null,
                 null,
                 null,
+                null,
                 new ForwardingClient(NODE, images, NODE::equals, null, 1),
                 workers,
                 workers,

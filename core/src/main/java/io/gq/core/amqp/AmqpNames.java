@@ -1,4 +1,4 @@
-package io.gq.broker.amqp;
+package io.gq.core.amqp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,9 +7,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** Maps the names of one virtual host to those of gq. Its prefix is the host's name and a dot, as a tenant's is, and "/" has none. */
-record AmqpNames(String virtualHost, String prefix) {
+public record AmqpNames(String virtualHost, String prefix) {
 
-    static final String ROOT = "/";
+    public static final String ROOT = "/";
 
     /** Together they stay within a queue's limit. */
     private static final int NAME_MAX = 140;
@@ -17,16 +17,16 @@ record AmqpNames(String virtualHost, String prefix) {
     private static final int PREFIX_MAX = 59;
     private static final int HASH_BYTES = 10;
 
-    static AmqpNames of(String virtualHost) {
+    public static AmqpNames of(String virtualHost) {
         return new AmqpNames(virtualHost, virtualHost.equals(ROOT) ? "" : legal(virtualHost, PREFIX_MAX) + ".");
     }
 
-    String qualify(String name) {
+    public String qualify(String name) {
         return prefix + legal(name, NAME_MAX);
     }
 
     /** For error messages. */
-    String describe(String kind, String name) {
+    public String describe(String kind, String name) {
         return kind + " '" + name + "' in vhost '" + virtualHost + "'";
     }
 

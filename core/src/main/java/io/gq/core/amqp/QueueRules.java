@@ -1,14 +1,10 @@
-package io.gq.broker.amqp;
+package io.gq.core.amqp;
 
-import io.gq.amqp.model.AmqpException;
-import io.gq.amqp.model.Message;
-import io.gq.amqp.model.ReplyCode;
-import io.gq.amqp.model.Tables;
-import io.gq.amqp.service.VirtualHost;
 import io.gq.core.queue.QueueConfig;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.record.BrokerHeaders;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,9 +14,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What a client has declared about a queue, as it is stored in the queue's {@linkplain QueueConfig config}. */
-record QueueRules(Map<String, String> config) {
+public record QueueRules(Map<String, String> config) {
 
-    static final QueueRules NONE = new QueueRules(Map.of());
+    public static final QueueRules NONE = new QueueRules(Map.of());
 
     private static final String PREFIX = QueueConfig.AMQP_PREFIX;
     private static final String NAME = PREFIX + "name";
@@ -53,27 +49,36 @@ record QueueRules(Map<String, String> config) {
             Set.of("x-max-length-bytes", "x-consumer-timeout", "x-max-age", "x-stream-max-segment-size-bytes");
 
     /** After a broker's death, its consumers' messages are redelivered within this time. */
-    static final Duration LEASE = Duration.ofSeconds(10);
+    public static final Duration LEASE = Duration.ofSeconds(10);
+
+    /** The settings of a topic that is created for a queue. Acknowledged messages stay for an hour, so that they can be replayed. */
+    public static final Map<String, String> TOPIC_CONFIG =
+            Map.of("retention_ms", Long.toString(Duration.ofHours(1).toMillis()));
 
     private static final int PRIORITY_MAX = 255;
 
-    /** @throws AmqpException PRECONDITION_FAILED for an argument that is invalid, or that gq cannot honour */
-    static QueueRules declared(AmqpNames names, String name, VirtualHost.Queue queue) {
+    /**
+     * @param arguments with strings as {@link String}
+     * @throws IllegalArgumentException for an argument that is invalid, or that gq cannot honour
+     */
+    public static QueueRules declared(
+            AmqpNames names, String name, boolean durable, Map<String, ? extends @Nullable Object> arguments) {
         Map<String, String> config = new TreeMap<>(
-                Map.of(NAME, name, VIRTUAL_HOST, names.virtualHost(), DURABLE, Boolean.toString(queue.durable())));
-        queue.arguments().forEach((argument, value) -> {
+                Map.of(NAME, name, VIRTUAL_HOST, names.virtualHost(), DURABLE, Boolean.toString(durable)));
+        arguments.forEach((argument, value) -> {
             try {
                 String text = parse(argument, value);
                 if (text != null) {
                     config.put(PREFIX + argument, text);
                 }
             } catch (IllegalArgumentException e) {
-                throw ReplyCode.PRECONDITION_FAILED.because(
-                        "invalid arg '" + argument + "' for " + names.describe("queue", name) + ": " + e.getMessage());
+                throw new IllegalArgumentException(
+                        "invalid arg '" + argument + "' for " + names.describe("queue", name) + ": " + e.getMessage(),
+                        e);
             }
         });
         if (config.containsKey(DEAD_LETTER_KEY) && !config.containsKey(DEAD_LETTER_EXCHANGE)) {
-            throw ReplyCode.PRECONDITION_FAILED.because("invalid arg 'x-dead-letter-routing-key' for "
+            throw new IllegalArgumentException("invalid arg 'x-dead-letter-routing-key' for "
                     + names.describe("queue", name) + ": it needs x-dead-letter-exchange");
         }
         return new QueueRules(config);
@@ -88,7 +93,7 @@ record QueueRules(Map<String, String> config) {
             case MAX_LENGTH -> number(value, 0, Integer.MAX_VALUE);
             case MAX_PRIORITY -> number(value, 0, PRIORITY_MAX);
             case DELIVERY_LIMIT ->
-                Objects.equals(Tables.integer(value), -1L)
+                Objects.equals(Arguments.integer(value), -1L)
                         ? null
                         : number(value, 0, BrokerHeaders.ATTEMPTS_MAX_MAX - 1);
             case OVERFLOW -> oneOf(value, "drop-head", REJECT_PUBLISH);
@@ -97,9 +102,10 @@ record QueueRules(Map<String, String> config) {
                 yield String.valueOf(value);
             }
             case DEAD_LETTER_EXCHANGE, DEAD_LETTER_KEY -> {
-                String text = Tables.text(value);
-                require(text != null && Message.isShort(text), "expected a string of at most 255 bytes");
-                yield text;
+                require(
+                        value instanceof String text && Arguments.isShort(text),
+                        "expected a string of at most 255 bytes");
+                yield String.valueOf(value);
             }
             case PREFIX + "x-queue-type" -> {
                 var unused = oneOf(value, "classic", "quorum");
@@ -110,15 +116,14 @@ record QueueRules(Map<String, String> config) {
     }
 
     private static String number(@Nullable Object value, long min, long max) {
-        Long number = Tables.integer(value);
+        Long number = Arguments.integer(value);
         require(number != null && number >= min && number <= max, "expected an integer from " + min + " to " + max);
         return String.valueOf(number);
     }
 
     private static String oneOf(@Nullable Object value, String first, String second) {
-        String text = Tables.text(value);
-        require(first.equals(text) || second.equals(text), "expected " + first + " or " + second);
-        return String.valueOf(text);
+        require(first.equals(value) || second.equals(value), "expected " + first + " or " + second);
+        return String.valueOf(value);
     }
 
     private static void require(boolean condition, String expectation) {
@@ -127,22 +132,20 @@ record QueueRules(Map<String, String> config) {
         }
     }
 
-    /** @throws AmqpException PRECONDITION_FAILED unless a new declaration has the same arguments */
-    void requireEquivalent(QueueRules received, boolean comparesDurable, String description) {
-        if (comparesDurable && config.containsKey(DURABLE)) {
-            Equivalence.check("durable", description, received.config.get(DURABLE), config.get(DURABLE));
-        }
-        for (String argument : ARGUMENTS) {
-            Equivalence.check(
-                    argument.substring(PREFIX.length()),
-                    description,
-                    received.config.get(argument),
-                    config.get(argument));
-        }
+    /** Returns the arguments that a later declaration must repeat, with null for those that it must omit. */
+    public Map<String, @Nullable String> arguments() {
+        Map<String, @Nullable String> arguments = new LinkedHashMap<>();
+        ARGUMENTS.forEach(argument -> arguments.put(argument.substring(PREFIX.length()), config.get(argument)));
+        return arguments;
+    }
+
+    /** Returns null for a queue that no AMQP client has declared. */
+    public @Nullable String durable() {
+        return config.get(DURABLE);
     }
 
     /** @param ownsTopic whether deleting the queue deletes its topic too */
-    QueuePolicy policy(boolean ownsTopic) {
+    public QueuePolicy policy(boolean ownsTopic) {
         OptionalLong limit = deliveryLimit();
         return QueuePolicy.DEFAULT
                 .withAttempts(
@@ -161,56 +164,54 @@ record QueueRules(Map<String, String> config) {
     }
 
     /** Returns the name by which clients know the queue. */
-    String name(String otherwise) {
+    public String name(String otherwise) {
         return config.getOrDefault(NAME, otherwise);
     }
 
-    String virtualHost() {
+    public String virtualHost() {
         return config.getOrDefault(VIRTUAL_HOST, AmqpNames.ROOT);
     }
 
-    boolean ownsTopic() {
+    public boolean ownsTopic() {
         return Boolean.parseBoolean(config.get(OWNS_TOPIC));
     }
 
-    OptionalLong messageTtlMs() {
+    public OptionalLong messageTtlMs() {
         return number(MESSAGE_TTL);
     }
 
-    OptionalLong expiresMs() {
+    public OptionalLong expiresMs() {
         return number(EXPIRES);
     }
 
-    OptionalLong lengthMax() {
+    public OptionalLong lengthMax() {
         return number(MAX_LENGTH);
     }
 
     /** How often a message may be requeued. */
-    OptionalLong deliveryLimit() {
+    public OptionalLong deliveryLimit() {
         return number(DELIVERY_LIMIT);
     }
 
     /** Whether a full queue rejects new messages, instead of dropping its oldest. */
-    boolean rejectsWhenFull() {
+    public boolean rejectsWhenFull() {
         return REJECT_PUBLISH.equals(config.get(OVERFLOW));
     }
 
     /** Returns 0 for a queue without priorities. */
-    int priorityMax() {
+    public int priorityMax() {
         return (int) Math.min(BrokerHeaders.PRIORITY_MAX, number(MAX_PRIORITY).orElse(0));
     }
 
-    boolean singleActiveConsumer() {
+    public boolean singleActiveConsumer() {
         return Boolean.parseBoolean(config.get(SINGLE_ACTIVE));
     }
 
-    @Nullable
-    String deadLetterExchange() {
+    public @Nullable String deadLetterExchange() {
         return config.get(DEAD_LETTER_EXCHANGE);
     }
 
-    @Nullable
-    String deadLetterKey() {
+    public @Nullable String deadLetterKey() {
         return config.get(DEAD_LETTER_KEY);
     }
 
