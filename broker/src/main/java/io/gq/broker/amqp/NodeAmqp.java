@@ -142,8 +142,9 @@ public final class NodeAmqp implements AmqpService {
         start();
         return (shared.contact().isRecent()
                         ? CompletableFuture.<Void>completedFuture(null)
-                        : shared.contact().confirm())
-                .thenApply(confirmed -> {
+                        : shared.client()
+                                .retrying(shared.contact()::confirm, failure -> true)) // it may be electing a leader
+                .handle((confirmed, failure) -> {
                     shared.contact().require();
                     long id = context.newId();
                     ClientSession session =
