@@ -61,6 +61,19 @@ check_scalars() {
   passed "a value keeps its meaning although Helm changes its type, or is rejected"
 }
 
+check_amqp() {
+  local service='select(.kind == "Service" and .metadata.name == "gq-amqp") | .spec.ports[0].port'
+  local secure=(-f "$VALUES/gateway.yaml" --set "amqp.enabled=true,amqp.type=LoadBalancer")
+  prints "" yq -N "$service" <(render)
+  prints 5672 yq -N "$service" <(render --set amqp.enabled=true,security.enabled=false)
+  prints 5671 yq -N "$service" <(render "${secure[@]}")
+  prints true yq -N 'select(.kind == "Certificate") | .spec.dnsNames | contains(["gq-amqp"])' \
+    <(render "${secure[@]}" --set security.certManager.issuerRef.name=ca)
+  prints tls yq '.listeners.amqp.protocol' <(pod_settings '{amqp: {enabled: true}, security: {enabled: true}}')
+  rejected "Exposing AMQP needs" render --set amqp.enabled=true,amqp.type=NodePort,security.enabled=false
+  passed "AMQP has one Service, with TLS in a secure cluster"
+}
+
 # from_parent <option of helm>...: renders the chart as a dependency of the release shop.
 from_parent() { helm template shop "$WORK/shop" --kube-version 1.34.0 "$@"; }
 
@@ -110,6 +123,7 @@ check_rendering() {
   check_values
   check_accounts
   check_scalars
+  check_amqp
   check_dependency
   check_platforms
   check_schemas

@@ -100,6 +100,15 @@ external:
     # Older releases of the Gateway API serve TLSRoute as v1alpha2 or v1alpha3.
     apiVersion: gateway.networking.k8s.io/v1
 
+# AMQP 0-9-1 for RabbitMQ's clients, through the Service NAME-amqp. Any broker serves any queue, so they need only its address.
+amqp:
+  enabled: false
+  # LoadBalancer and NodePort need security.enabled.
+  type: ClusterIP
+  annotations: {}
+  # Further host names by which it is addressed, for the certificate.
+  hosts: []
+
 # The Service NAME-http, for the console and the REST API.
 http:
   type: ClusterIP

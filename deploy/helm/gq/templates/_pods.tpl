@@ -49,6 +49,10 @@ securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, 
 - {name: GQ_SCALING_REREPLICATE_AFTER, value: {{ .Values.scaling.rereplicateAfter }}}
 - {name: GQ_LISTENERS_KAFKA_API, value: kafka}
 - {name: GQ_LISTENERS_KAFKA_BIND, value: "0.0.0.0:19092"}
+{{- if (.Values.amqp).enabled }}
+- {name: GQ_LISTENERS_AMQP_API, value: amqp}
+- {name: GQ_LISTENERS_AMQP_BIND, value: "0.0.0.0:5672"}
+{{- end }}
 {{- if not .Values.security.enabled }}
 - {name: GQ_INSECURE, value: "true"} # anyone on the cluster's network can read and write
 {{- end }}

@@ -37,7 +37,7 @@ security:
   admin_password_file: /etc/gq/admin/password
 listeners:
   grpc: {protocol: tls, tls: { {{ $certificate }}, {{ $authority }}, client_auth: optional}}
-  {{- range list "kafka" "http" }}
+  {{- range compact (list "kafka" (and (.Values.amqp).enabled "amqp") "http") }}
   {{ . }}: {protocol: tls, tls: { {{ $certificate }}, client_auth: none}}
   {{- end }}
   {{- range list "raft" "raft_replicated" "controller" }}

@@ -104,6 +104,9 @@ spec:
           ports:
             - {name: grpc, containerPort: 9092}
             - {name: kafka, containerPort: 19092}
+            {{- if (.Values.amqp).enabled }}
+            - {name: amqp, containerPort: 5672}
+            {{- end }}
             - {name: http, containerPort: 8081}
             {{- range $external }}
             - {name: external-{{ .api }}, containerPort: {{ .containerPort }}}

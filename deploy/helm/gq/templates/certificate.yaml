@@ -2,6 +2,11 @@
 {{- if $certManager.issuerRef.name }}
 {{- $domain := include "gq.domain" . }}
 {{- $names := concat (list (print "*." $domain) $domain) (include "gq.httpHosts" . | fromJsonArray) $certManager.dnsNames }}
+{{- if (.Values.amqp).enabled }}
+{{- $service := print (include "gq.name" .) "-amqp" }}
+{{- $local := print $service "." .Release.Namespace }}
+{{- $names = concat $names (list $service $local (print $local ".svc") (print $local ".svc." .Values.clusterDomain)) (.Values.amqp.hosts | default list) }}
+{{- end }}
 {{- if not .Values.external.tlsSecret }}
 {{- range $listener := include "gq.externalListeners" . | fromJsonArray }}
 {{- $names = append $names $listener.bootstrapHost }}

@@ -14,7 +14,7 @@ spec:
         - podSelector:
             matchExpressions:
               - {key: app.kubernetes.io/name, operator: In, values: [{{ $name }}-guard, {{ $name }}-check-scale, {{ $name }}-backup]}
-    - ports: [{port: 9092}, {port: 19092}, {port: 8081}]
+    - ports: [{port: 9092}, {port: 19092}, {port: 8081}{{ if (.Values.amqp).enabled }}, {port: 5672}{{ end }}]
       {{- with .Values.networkPolicy.clients }}
       from: {{ toJson . }}
       {{- end }}
