@@ -3,6 +3,7 @@ package io.gq.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.gq.amqp.net.AmqpFrameFuzzTest;
 import io.gq.broker.config.ConfigFuzzTest;
 import io.gq.broker.data.DataFilesFuzzTest;
 import io.gq.broker.routes.RulesFuzzTest;
@@ -39,6 +40,7 @@ class SeedCorpusTest {
 
     private static final Map<Class<?>, Map<String, byte[]>> SEEDS = Map.ofEntries(
             Map.entry(KafkaFrameFuzzTest.class, KafkaFrameFuzzTest.seeds()),
+            Map.entry(AmqpFrameFuzzTest.class, AmqpFrameFuzzTest.seeds()),
             Map.entry(RecordBatchFuzzTest.class, RecordBatchFuzzTest.seeds()),
             Map.entry(CommandCodecFuzzTest.class, CommandCodecFuzzTest.seeds()),
             Map.entry(BackupFormatFuzzTest.class, BackupFormatFuzzTest.seeds()),
