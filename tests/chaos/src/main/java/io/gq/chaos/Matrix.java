@@ -72,7 +72,7 @@ final class Matrix {
                         "power-loss"),
                 once(
                         "processes-files",
-                        Set.of(RunOption.FOUR_LOOPS),
+                        Set.of(RunOption.FOUR_LOOPS, RunOption.AMQP),
                         "kill",
                         "pause",
                         "pause-all",
@@ -112,6 +112,7 @@ final class Matrix {
                 seconds,
                 "routes,half-messages,kafka-transactions,backup,lean",
                 "kill,pause,power-loss,disk-full"));
+        cells.add(with("amqp", seconds, "amqp,lean", "kill,pause,partition,power-loss-all,disk-full"));
         cells.add(with("tiered", seconds, "tiered", "kill,pause,power-loss,disk-full,wipe"));
         cells.add(with(
                 "all-options",

@@ -1,6 +1,7 @@
 package io.gq.chaos;
 
 import io.gq.chaos.workload.AccessWorkload;
+import io.gq.chaos.workload.AmqpWorkload;
 import io.gq.chaos.workload.BackedUp;
 import io.gq.chaos.workload.BackupWorkload;
 import io.gq.chaos.workload.HalfMessageWorkload;
@@ -46,6 +47,9 @@ final class OptionalWorkloads implements AutoCloseable {
         if (plan.has(RunOption.KAFKA_TRANSACTIONS)) {
             backedUp.add(add(new KafkaTransactionWorkload(cluster, plan.topicConfig(), pace, seed))
                     .topics());
+        }
+        if (plan.has(RunOption.AMQP)) {
+            add(new AmqpWorkload(cluster, pace));
         }
         testbed.secure().ifPresent(secure -> add(new AccessWorkload(secure, pace, seed)));
         if (plan.has(RunOption.SETTINGS)) {

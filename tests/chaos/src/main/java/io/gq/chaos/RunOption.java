@@ -19,6 +19,7 @@ enum RunOption {
     ROUTES("a route copies records to two topics, and is paused, resumed and altered"),
     HALF_MESSAGES("half messages are committed, rolled back or left to the checks"),
     KAFKA_TRANSACTIONS("Kafka's transactional producer, with a read_committed consumer and a copying loop"),
+    AMQP("RabbitMQ's Java client publishes with confirms and consumes, through any broker"),
     BACKUP("backups are taken during the faults, and two are restored and compared at the end"),
     TIERED("the topics are evicted to an object store within seconds: a directory, or a bucket on loopback with --s3"),
     SHORT_LIVED("clients connect and leave: REST, the console, job batches, a schedule and a share group"),
@@ -53,6 +54,9 @@ enum RunOption {
         labels.forEach(label -> options.add(of(label)));
         if (options.contains(CHECKPOINTS)) {
             options.add(SETTINGS); // otherwise the controller's log hardly grows
+        }
+        if (options.containsAll(Set.of(AMQP, SECURE))) {
+            throw new IllegalArgumentException("--with: amqp cannot be combined with secure.");
         }
         return options;
     }

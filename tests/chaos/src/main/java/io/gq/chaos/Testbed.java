@@ -10,6 +10,7 @@ import io.gq.it.cluster.Profile;
 import io.gq.it.cluster.SecureCluster;
 import io.gq.it.load.Pace;
 import io.gq.testing.CpuLimit;
+import io.gq.testing.Ports;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -181,6 +182,9 @@ final class Testbed implements AutoCloseable {
                     ResourceWatch.configure(broker);
                 }
                 broker.listenForKafka(broker.ports().grpc() + 10_000);
+                if (plan.has(RunOption.AMQP)) {
+                    broker.listenForAmqp(Ports.free());
+                }
                 if (secure != null) {
                     secure.useTls(broker, "kafka");
                     broker.set("listeners.kafka.tls.client_auth", "none");

@@ -56,7 +56,21 @@ record SimulatedClient(Caller caller, IoThreads io, Map<Integer, ManagedChannel>
     @Override
     public FramedSocket connectToKafka(int node, Duration timeout) throws IOException {
         return FramedSocket.connect(
-                caller.process(), io, new InetSocketAddress(Cluster.address(node), Machines.KAFKA_PORT), timeout);
+                caller.process(),
+                io,
+                new InetSocketAddress(Cluster.address(node), Machines.KAFKA_PORT),
+                FramedSocket.Framing.KAFKA,
+                timeout);
+    }
+
+    @Override
+    public FramedSocket connectToAmqp(int node, Duration timeout) throws IOException {
+        return FramedSocket.connect(
+                caller.process(),
+                io,
+                new InetSocketAddress(Cluster.address(node), Machines.AMQP_PORT),
+                FramedSocket.Framing.AMQP,
+                timeout);
     }
 
     @Override

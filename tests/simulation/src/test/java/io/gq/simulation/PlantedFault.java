@@ -129,7 +129,23 @@ enum PlantedFault {
             "case RETRIABLE, UNKNOWN_OUTCOME -> Errors.NOT_LEADER_OR_FOLLOWER;",
             "kafka-produce",
             "partition,disk-stall",
-            "kafka-produce: ");
+            "kafka-produce: "),
+    AMQP_CONFIRMS_WHAT_FAILED(
+            "broker",
+            "amqp/QueueWriter",
+            "client.afterPause(sinceNs, this::send);",
+            "end(null);",
+            "amqp",
+            "kill,partition",
+            "confirmed message"),
+    AMQP_BINDING_RETURNS_BEFORE_OTHERS_KNOW_IT(
+            "broker",
+            "amqp/TopologyChanges",
+            "if (image.version() <= appliedEverywhere.get()) {",
+            "if (image.version() > 0) {",
+            "amqp",
+            "slow-network,slow-disk",
+            "A publish to amq.direct|closed a channel");
 
     private final String module;
     private final String className;

@@ -29,6 +29,7 @@ final class ClusterSettings {
             "insecure=true",
             "http.enabled=false",
             "listeners.kafka.api=kafka",
+            "listeners.amqp.api=amqp",
             "storage.replicas_max=1000",
             "storage.table_memory_bytes=64MB",
             "tiering.location=/bucket",
@@ -79,6 +80,7 @@ final class ClusterSettings {
         settings.add("node_id=" + node);
         settings.add("listeners.grpc.bind=" + address(node) + ":" + PORT);
         settings.add("listeners.kafka.bind=" + address(node) + ":" + Machines.KAFKA_PORT);
+        settings.add("listeners.amqp.bind=" + address(node) + ":" + Machines.AMQP_PORT);
         settings.add("listeners.raft.bind=" + address(node) + ":8001");
         settings.add("listeners.controller.bind=" + address(node) + ":8101");
         settings.add("listeners.raft_replicated.bind=" + address(node) + ":8201");

@@ -21,8 +21,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 /** The machines of a run and their network. Every Raft server on them is watched by the {@link RaftInvariants}. */
 public final class Machines {
 
-    /** The only one whose sockets do not carry Raft's frames. */
+    /** Only the sockets of these two do not carry Raft's frames. */
     public static final int KAFKA_PORT = 9093;
+
+    public static final int AMQP_PORT = 5672;
 
     private final World world;
     private final Network network;
@@ -34,7 +36,10 @@ public final class Machines {
         this.world = world;
         this.network = new Network(world);
         this.sockets = new Sockets(
-                network, port -> port == KAFKA_PORT ? Sockets.Wiretap.NONE : new PromiseTap(new Promises()));
+                network,
+                port -> port == KAFKA_PORT || port == AMQP_PORT
+                        ? Sockets.Wiretap.NONE
+                        : new PromiseTap(new Promises()));
         this.invariants = new RaftInvariants(world, this::mayHold);
         for (int node = 1; node <= count; node++) {
             machines.add(new Machine(world, new NodeId(node), network.host(address(node))));

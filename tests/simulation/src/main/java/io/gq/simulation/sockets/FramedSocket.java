@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -23,7 +24,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
-/** A client's blocking socket, for frames that follow their size. It serves one actor at a time. */
+/** A client's blocking socket, for frames that state their size. It serves one actor at a time. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write ends in channelInactive
 public final class FramedSocket implements AutoCloseable {
 
@@ -32,7 +33,28 @@ public final class FramedSocket implements AutoCloseable {
     private final Deque<ByteBuffer> frames = new ArrayDeque<>();
     private CompletableFuture<Void> news = new CompletableFuture<>();
 
-    private FramedSocket(SimulatedProcess process, IoThreads io, InetSocketAddress address, Duration timeout) {
+    /** How a protocol delimits its frames. */
+    public enum Framing {
+        /** A frame follows its size, which the socket adds and removes. */
+        KAFKA,
+        /** A frame contains its size, and is sent and received whole. */
+        AMQP;
+
+        private ChannelHandler[] handlers() {
+            return this == KAFKA
+                    ? new ChannelHandler[] {
+                        new LengthFieldPrepender(Integer.BYTES),
+                        new LengthFieldBasedFrameDecoder(Integer.MAX_VALUE, 0, Integer.BYTES, 0, Integer.BYTES)
+                    }
+                    : new ChannelHandler[] {
+                        new LengthFieldBasedFrameDecoder(
+                                Integer.MAX_VALUE, Byte.BYTES + Short.BYTES, Integer.BYTES, Byte.BYTES, 0)
+                    };
+        }
+    }
+
+    private FramedSocket(
+            SimulatedProcess process, IoThreads io, InetSocketAddress address, Framing framing, Duration timeout) {
         this.process = process;
         ChannelFuture connecting = io.connector()
                 .group(io.loop(0))
@@ -40,12 +62,7 @@ public final class FramedSocket implements AutoCloseable {
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel created) {
-                        created.pipeline()
-                                .addLast(
-                                        new LengthFieldPrepender(Integer.BYTES),
-                                        new LengthFieldBasedFrameDecoder(
-                                                Integer.MAX_VALUE, 0, Integer.BYTES, 0, Integer.BYTES),
-                                        new Receiver());
+                        created.pipeline().addLast(framing.handlers()).addLast(new Receiver());
                     }
                 })
                 .connect(address);
@@ -54,8 +71,9 @@ public final class FramedSocket implements AutoCloseable {
     }
 
     public static FramedSocket connect(
-            SimulatedProcess process, IoThreads io, InetSocketAddress address, Duration timeout) throws IOException {
-        FramedSocket socket = new FramedSocket(process, io, address, timeout);
+            SimulatedProcess process, IoThreads io, InetSocketAddress address, Framing framing, Duration timeout)
+            throws IOException {
+        FramedSocket socket = new FramedSocket(process, io, address, framing, timeout);
         process.join(socket.news);
         if (!socket.isOpen()) {
             throw new IOException("cannot connect to " + address.getHostString());

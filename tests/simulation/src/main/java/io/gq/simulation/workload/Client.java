@@ -19,6 +19,9 @@ public interface Client {
     /** Blocks until it has connected to the broker's Kafka listener. */
     FramedSocket connectToKafka(int node, Duration timeout) throws IOException;
 
+    /** Blocks until it has connected to the broker's AMQP listener. */
+    FramedSocket connectToAmqp(int node, Duration timeout) throws IOException;
+
     /** Whether the cluster enforces security, so that a connection without the client's certificate has to log in. */
     boolean secured();
 

@@ -6,6 +6,7 @@ import io.gq.simulation.workload.admin.MoveWorkload;
 import io.gq.simulation.workload.admin.RetentionWorkload;
 import io.gq.simulation.workload.admin.SettingsWorkload;
 import io.gq.simulation.workload.admin.TopicChurnWorkload;
+import io.gq.simulation.workload.amqp.AmqpWorkload;
 import io.gq.simulation.workload.backups.BackupWorkload;
 import io.gq.simulation.workload.backups.RestoreWorkload;
 import io.gq.simulation.workload.batches.JobBatchWorkload;
@@ -75,6 +76,7 @@ public final class Workloads {
         all.put("kafka-consumers", ConsumerProtocolWorkload::new);
         all.put("kafka-shares", ShareGroupWorkload::new);
         all.put("kafka-transactions", ExplicitTransactionWorkload::new);
+        all.put("amqp", AmqpWorkload::new);
         return all;
     }
 }
