@@ -13,12 +13,22 @@ essential('an exchange is created, bound, unbound and deleted', async () => {
 
   await follow('documents');
   await click('Create binding');
-  await fill({ 'Kind of destination': 'exchange', Destination: 'amq.fanout', 'Routing key': MARKUP, Arguments: 'pages=(integer) 5\nformat=a=b' });
+  await fill({
+    'Kind of destination': 'exchange',
+    Destination: 'amq.fanout',
+    'Routing key': MARKUP,
+    Arguments: 'pages=(integer) 5\nformat=a=b',
+  });
   await shell(await shownCommand());
   await submit('Create binding');
   await seeColumn('Bindings', 'Routing key', [MARKUP]);
   assert.deepEqual((await api('get', '/bindings', {})).items, [
-    { source: 'documents', exchange: 'amq.fanout', routing_key: MARKUP, arguments: { format: 'a=b', pages: '(integer) 5' } },
+    {
+      source: 'documents',
+      exchange: 'amq.fanout',
+      routing_key: MARKUP,
+      arguments: { format: 'a=b', pages: '(integer) 5' },
+    },
   ]);
   await audit('bindings');
 

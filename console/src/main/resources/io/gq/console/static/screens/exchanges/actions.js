@@ -2,14 +2,21 @@ import { api } from '../../lib/api.js';
 import { cli } from '../../lib/cli.js';
 import { openAction } from '../../ui/action.js';
 
-const YES_OR_NO = /** @type {import('../../ui/filters.js').Choices} */ ([['', 'No'], ['true', 'Yes']]);
+const YES_OR_NO = /** @type {import('../../ui/filters.js').Choices} */ ([
+  ['', 'No'],
+  ['true', 'Yes'],
+]);
 
 export const createExchange = () =>
   openAction({
     title: 'Create exchange',
     about: 'Clients that declare this exchange must use the same properties, which cannot be changed later.',
     fields: {
-      name: { label: 'Name', required: true, help: "In a virtual host other than /, start with the host's name and a dot." },
+      name: {
+        label: 'Name',
+        required: true,
+        help: "In a virtual host other than /, start with the host's name and a dot.",
+      },
       type: { label: 'Type', choices: ['direct', 'fanout', 'topic', 'headers'], value: 'direct', half: true },
       alternate: { label: 'Alternate exchange', help: 'Receives the messages that match no binding.', half: true },
       delayed: { label: 'Delays by the header x-delay', choices: YES_OR_NO, half: true },
@@ -61,10 +68,18 @@ export const createBinding = (exchange) =>
       kind: { label: 'Kind of destination', choices: ['queue', 'exchange'], value: 'queue', half: true },
       destination: { label: 'Destination', required: true, half: true },
       key: { label: 'Routing key', help: 'In a topic exchange, * matches one word and # any number.' },
-      lines: { label: 'Arguments', type: 'textarea', help: 'For a headers exchange: NAME=VALUE on each line. Write a number as (integer) 5.' },
+      lines: {
+        label: 'Arguments',
+        type: 'textarea',
+        help: 'For a headers exchange: NAME=VALUE on each line. Write a number as (integer) 5.',
+      },
     },
     command: ({ source, kind, destination, key, lines }) =>
-      cli('gq-admin create-binding', [source || 'EXCHANGE'], { [kind]: destination || 'NAME', key, argument: linesOf(lines) }),
+      cli('gq-admin create-binding', [source || 'EXCHANGE'], {
+        [kind]: destination || 'NAME',
+        key,
+        argument: linesOf(lines),
+      }),
     async run({ source, kind, destination, key, lines }) {
       const given = Object.fromEntries(linesOf(lines).map(argument));
       await api('post', '/bindings', {}, { source, [kind]: destination, routing_key: key, arguments: given });

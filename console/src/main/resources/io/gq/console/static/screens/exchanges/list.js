@@ -32,7 +32,12 @@ const Exchanges = component(() => {
         ['Actions', (item) => actionButton('Delete', () => deleteExchange(item), { kind: 'danger' }), 'actions'],
       ],
       filtered: q,
-      empty: empty('exchanges', 'No exchanges', 'AMQP clients declare them, or you create one.', 'gq-admin create-exchange events --type topic'),
+      empty: empty(
+        'exchanges',
+        'No exchanges',
+        'AMQP clients declare them, or you create one.',
+        'gq-admin create-exchange events --type topic',
+      ),
     }),
   );
 });
@@ -40,7 +45,11 @@ const Exchanges = component(() => {
 const Bindings = component(() => {
   const { q, exchange, queue, after } = route.value.query;
   return card(
-    toolbar(Search({ label: 'Search bindings' }), Search({ label: 'Of the exchange', param: 'exchange' }), Search({ label: 'Of the queue', param: 'queue' })),
+    toolbar(
+      Search({ label: 'Search bindings' }),
+      Search({ label: 'Of the exchange', param: 'exchange' }),
+      Search({ label: 'Of the queue', param: 'queue' }),
+    ),
     pagedTable(useApi('/bindings', { q, exchange, queue, after }), {
       label: 'Bindings',
       id: (binding) => JSON.stringify(binding),
@@ -73,7 +82,11 @@ const TemporaryQueues = component(() => {
           ['Messages', ({ messages }) => count(messages), 'number'],
           ['Consumers', ({ consumers }) => count(consumers), 'number'],
         ],
-        empty: empty('queues', 'No temporary queues', 'Exclusive and auto-delete queues appear here while their clients run.'),
+        empty: empty(
+          'queues',
+          'No temporary queues',
+          'Exclusive and auto-delete queues appear here while their clients run.',
+        ),
       }),
     )
   );
@@ -90,7 +103,11 @@ export function exchangesScreen() {
         actionButton('Create exchange', () => createExchange(), { kind: 'primary', icon: 'plus' }),
       ],
     }),
-    tabs('tab', [['', 'Exchanges'], ['bindings', 'Bindings'], ['temporary', 'Temporary queues']]),
+    tabs('tab', [
+      ['', 'Exchanges'],
+      ['bindings', 'Bindings'],
+      ['temporary', 'Temporary queues'],
+    ]),
     tab === 'bindings' ? Bindings() : tab === 'temporary' ? TemporaryQueues() : Exchanges(),
   ];
 }
