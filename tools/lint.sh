@@ -11,6 +11,7 @@ cd "$GQ_ROOT"
 
 failed=()
 mvn -B test-compile -Pchecks || failed+=(Java)
+mvn -B -f tests/amqp/spring test-compile -Pchecks || failed+=("Java in tests/amqp")
 tools/lint-js.sh || failed+=(JavaScript)
 tools/lint-python.sh || failed+=(Python)
 tools/lint-shell.sh || failed+=(shell)

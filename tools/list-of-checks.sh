@@ -39,6 +39,7 @@ check tour tests/manual/check-tour.sh ci=short short=--short limit=900
 check faults "$chaos --matrix short" ci=full limit=1500 logs=target/chaos shows="$omitted_faults" fails=', not run: kill(-all)?:'
 check python integrations/python/check.sh ci=short short=--short limit=900 needs=micromamba,openssl
 check node integrations/node/check.sh ci=short short=--short limit=900 needs=npm,openssl
+check amqp tests/amqp/check.sh ci=full limit=900 needs=micromamba,npm
 check console tests/console/check.sh ci=short short=--short limit=1800 needs="npm,curl,openssl,${CHROMIUM:-chromium}"
 check packages 'scripts/package.sh --check' ci=short short=--short unable=3
 check kubernetes tests/kubernetes/check.sh ci=short short=--short limit=7200 needs=micromamba,curl,jq,openssl,python3
