@@ -149,7 +149,13 @@ record ExchangesResource(Cluster cluster) {
         List<Binding> matches = selected.stream()
                 .filter(binding -> Page.contains(binding.toString(), request.query("q", "")))
                 .toList();
-        Page<Binding> page = Page.byRank(request, matches, (first, second) -> 0);
+        long skipped = request.number("after", 0, Integer.MAX_VALUE);
+        Page<Binding> page = Page.first(
+                        matches.stream().skip(skipped),
+                        request.limit(),
+                        false,
+                        last -> Long.toString(skipped + request.limit()))
+                .withTotal(matches.size());
         return completedFuture(
                 page.withItems(page.items().stream().map(BindingView::of).toList()));
     }
