@@ -31,8 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueWriter {
 
-    /** A consumer with a small prefetch count makes the leader read a whole batch for each message. */
-    private static final int BATCH_BYTES = 64 << 10;
+    /** A consumer with a small prefetch count makes the leader decode a whole batch for each message. */
+    private static final int BATCH_RECORDS_MAX = 512;
+
+    /** One batch is stored per commit, so this bounds a queue's throughput. */
+    private static final int BATCH_BYTES_MAX = 512 << 10;
 
     private static final Duration IDLE_MAX = Duration.ofMinutes(10);
 
@@ -105,10 +108,10 @@ final class QueueWriter {
 
     private synchronized List<Copy> take(int max) {
         List<Copy> copies = new ArrayList<>();
-        for (long bytes = 0; !waiting.isEmpty() && copies.size() < max; ) {
+        for (long bytes = 0; !waiting.isEmpty() && copies.size() < Math.min(max, BATCH_RECORDS_MAX); ) {
             bytes += RecordBatchBuilder.recordBytesMax(
                     null, waiting.element().body(), waiting.element().headers());
-            if (bytes > BATCH_BYTES && !copies.isEmpty()) {
+            if (bytes > Math.min(BATCH_BYTES_MAX, context.batchBytesMax() / 2) && !copies.isEmpty()) {
                 break;
             }
             copies.add(waiting.remove());
