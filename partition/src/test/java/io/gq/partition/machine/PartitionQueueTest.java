@@ -9,6 +9,7 @@ import static io.gq.partition.machine.DirectQueue.settlement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
@@ -321,5 +322,21 @@ class PartitionQueueTest {
         List<Long> kept = new ArrayList<>();
         group.machine.queues().forEach((id, view) -> view.forEachDelivery((offset, delivery) -> kept.add(offset)));
         assertThat(kept).as("one delivery is kept").containsExactly(0L);
+    }
+
+    @Test
+    void shouldLetAnAppendTakeALeaseWhoseOwnEntryHasNotStarted() {
+        DirectQueue caughtUp = new DirectQueue(Feature.WORKFLOWS.level());
+        caughtUp.append(1, 1);
+        int entries = caughtUp.group.log.size();
+        List<CompletableFuture<List<Leased>>> leases = new ArrayList<>();
+
+        caughtUp.together(() -> {
+            leases.add(caughtUp.queue.lease(new LeaseRequest("worker", 0, 10, 1 << 20, Set.of(), Set.of(), false)));
+            caughtUp.append(1, 1);
+        });
+
+        assertThat(DirectQueue.offsets(leases.get(0).join())).containsExactly(0L, 1L);
+        assertThat(caughtUp.group.log).hasSize(entries + 1);
     }
 }

@@ -59,6 +59,12 @@ final class EntryPipeline {
     private boolean flushing; // guarded by this
     private boolean busy; // guarded by this
 
+    /**
+     * Whether a drafter has been called and has not started. An append may still take the tasks. Otherwise a producer that sends each batch when
+     * the previous one is stored would always find the pipeline busy with the leases of that one.
+     */
+    private boolean starting; // guarded by this
+
     /** Whether an append is in flight behind which tasks wait, because an entry of their own would keep the queue out of the next append. */
     private boolean appending; // guarded by this
 
@@ -126,11 +132,22 @@ final class EntryPipeline {
 
     private void resume(Executor drafter) {
         synchronized (this) {
+            if (busy || starting || !needsEntry()) {
+                return;
+            }
+            starting = true;
+        }
+        drafter.execute(this::start);
+    }
+
+    private void start() {
+        synchronized (this) {
+            starting = false;
             if (busy || !hasWork()) {
                 return;
             }
         }
-        drafter.execute(this::run);
+        run();
     }
 
     /** Starts an entry for the tasks that could wait for any: now, or only if they have waited long enough. */
@@ -257,8 +274,12 @@ final class EntryPipeline {
     }
 
     private synchronized boolean hasWork() {
-        busy = needOwnEntry > 0 || (!appending && (needNextEntry > 0 || flushing));
+        busy = needsEntry();
         return busy;
+    }
+
+    private synchronized boolean needsEntry() {
+        return needOwnEntry > 0 || (!appending && (needNextEntry > 0 || flushing));
     }
 
     private synchronized @Nullable Submitted<?> poll() {
