@@ -5,6 +5,7 @@ import static io.gq.it.amqp.AmqpClients.consume;
 import static io.gq.it.amqp.AmqpClients.drain;
 import static io.gq.it.amqp.AmqpClients.failureOf;
 import static io.gq.it.amqp.AmqpClients.publish;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +14,11 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.AuthenticationFailureException;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.DefaultSaslConfig;
+import com.rabbitmq.client.impl.AMQChannel;
+import com.rabbitmq.client.impl.AMQConnection;
+import com.rabbitmq.client.impl.AMQImpl;
+import com.rabbitmq.client.impl.LongStringHelper;
 import io.gq.client.GqClient;
 import io.gq.client.queue.NewQueue;
 import io.gq.core.security.Acl;
@@ -22,16 +28,21 @@ import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.Resource;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SecureCluster;
+import io.gq.testing.TestProvider;
 import java.io.InputStream;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -212,5 +223,71 @@ class AmqpSecurityTest {
 
         assertThat(Duration.ofNanos(publishedNs - startNs)).isGreaterThan(Duration.ofSeconds(2));
         assertThat(Duration.ofNanos(System.nanoTime() - publishedNs)).isGreaterThan(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void shouldLogInWithACertificate() throws Exception {
+        secure.admin().security().createAcls(List.of(all(SecureCluster.CLIENT, "certified")));
+        secure.awaitPropagation();
+        ConnectionFactory factory = clients.factory(1);
+        factory.useSslProtocol(secure.certificates().context(SecureCluster.CLIENT));
+        factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
+        Channel channel = clients.channel(factory);
+
+        channel.exchangeDeclare("certified", "fanout");
+
+        assertThat(failureOf(channel, other -> other.exchangeDeclare("another", "fanout")))
+                .startsWith("403")
+                .contains(SecureCluster.CLIENT);
+    }
+
+    @Test
+    void shouldLogInWithAJwtAndRenewItOnlyForTheSameUser() throws Exception {
+        try (TestProvider provider = new TestProvider(InstantSource.system())) {
+            secure.admin().security().issuers().put(provider.issuer("corp").withKeys(provider.publicKeys()));
+            secure.admin().security().createAcls(List.of(all("corp:ann", "tickets")));
+            secure.awaitPropagation();
+            Channel channel = channel("ignored", provider.token("ann"), "/");
+
+            renew(channel, provider.token("ann"));
+            channel.exchangeDeclare("tickets", "fanout");
+
+            assertThatThrownBy(() -> renew(channel, provider.token("ben")))
+                    .rootCause()
+                    .hasMessageContaining("cannot change the user");
+        }
+    }
+
+    /** The client itself sends this method only on the timer of its refresh service. */
+    private static void renew(Channel channel, String secret) throws Exception {
+        Field control = AMQConnection.class.getDeclaredField("_channel0");
+        control.setAccessible(true);
+        ((AMQChannel) control.get(channel.getConnection()))
+                .exnWrappingRpc(new AMQImpl.Connection.UpdateSecret(LongStringHelper.asLongString(secret), "renewal"));
+    }
+
+    @Test
+    void shouldBlockPublishersWhileTheDisksAreFullAndThenStoreTheirMessages() throws Exception {
+        Channel channel = channel(SecureCluster.ADMIN);
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        channel.getConnection().addBlockedListener(events::add, () -> events.add("unblocked"));
+        channel.queueDeclare("full", true, false, false, null);
+        channel.confirmSelect();
+        List<String> sent = new ArrayList<>();
+
+        secure.admin().admin().alterConfig(List.of(), Map.of("storage.disk_reserve_bytes", "100000GB"), List.of());
+        try {
+            await().pollInSameThread().atMost(PATIENCE).until(() -> {
+                sent.add("m" + sent.size());
+                channel.basicPublish("", "full", null, sent.get(sent.size() - 1).getBytes(UTF_8));
+                return events.contains("low on disk space");
+            });
+        } finally {
+            secure.admin().admin().alterConfig(List.of(), Map.of(), List.of("storage.disk_reserve_bytes"));
+        }
+
+        channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+        await().atMost(PATIENCE).until(() -> events.contains("unblocked"));
+        assertThat(drain(channel, "full")).isEqualTo(sent);
     }
 }
