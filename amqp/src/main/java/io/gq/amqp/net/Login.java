@@ -8,6 +8,7 @@ import io.gq.amqp.model.Tables;
 import io.gq.core.security.AuthenticationService;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.Session;
+import io.gq.core.security.Token;
 import io.gq.core.service.Origin;
 import io.gq.core.service.Principal;
 import io.netty.channel.Channel;
@@ -30,7 +31,9 @@ final class Login {
     private static final String AMQPLAIN = "AMQPLAIN";
     private static final String EXTERNAL = "EXTERNAL";
     private static final String ANONYMOUS = "ANONYMOUS";
-    private static final Pattern JWT = Pattern.compile("eyJ[\\w-]+\\.[\\w-]+\\.[\\w-]+");
+    /** A JWT or an API token, which names its own user. */
+    private static final Pattern TOKEN =
+            Pattern.compile("eyJ[\\w-]+\\.[\\w-]+\\.[\\w-]+|" + Token.PREFIX + "\\p{XDigit}{16}_\\p{XDigit}{64}");
 
     private final AuthenticationService authentication;
     private final Origin origin;
@@ -102,7 +105,7 @@ final class Login {
         if (ignored) {
             return completedFuture(authentication.connect(origin, certificate()));
         }
-        return JWT.matcher(secret).matches()
+        return TOKEN.matcher(secret).matches()
                 ? authentication.token(origin, secret)
                 : authentication.password(origin, user, secret);
     }

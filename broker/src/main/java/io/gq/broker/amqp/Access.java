@@ -1,5 +1,7 @@
 package io.gq.broker.amqp;
 
+import io.gq.core.security.AuditEvent;
+import io.gq.core.security.AuditSink;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
@@ -7,7 +9,7 @@ import io.gq.core.service.Principal;
 import java.util.function.Supplier;
 
 /** Authorizes one connection. An exchange counts as a topic of its name, and a queue as its topic and a consumer group of its name. */
-record Access(Authorizer authorizer, Supplier<Principal> caller) {
+record Access(Authorizer authorizer, AuditSink audit, Supplier<Principal> caller) {
 
     Principal principal() {
         return caller.get();
@@ -24,6 +26,17 @@ record Access(Authorizer authorizer, Supplier<Principal> caller) {
                 authorizer.check(principal(), operation, Resource.group(queue.name()));
             }
         }
+    }
+
+    /** For a change that needs only permissions whose use the authorizer does not log. */
+    void record(String operation, String topic, String detail) {
+        audit.record(new AuditEvent(
+                AuditEvent.Kind.ADMIN,
+                AuditEvent.Outcome.SUCCESS,
+                principal(),
+                operation,
+                Resource.topic(topic).toString(),
+                detail));
     }
 
     /** For a queue that does not exist yet. */

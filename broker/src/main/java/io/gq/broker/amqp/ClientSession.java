@@ -13,6 +13,7 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.amqp.AmqpNames;
+import io.gq.core.security.AuditSink;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.service.Principal;
@@ -43,10 +44,14 @@ final class ClientSession implements VirtualHost {
             TopologyChanges changes,
             QueueHost host,
             ControllerContact contact,
-            Authorizer authorizer) {}
+            Authorizer authorizer,
+            AuditSink audit) {}
 
     /** The headers that a record has beside the properties, and its batch. */
     private static final int RECORD_OVERHEAD_BYTES = 256;
+
+    /** What dead-lettering may add to a message. */
+    private static final int DEATH_BYTES = 4 << 10;
 
     private final Shared shared;
     private final AmqpContext context;
@@ -80,7 +85,7 @@ final class ClientSession implements VirtualHost {
         this.listener = listener;
         this.onClosed = onClosed;
         this.names = AmqpNames.of(virtualHost);
-        this.access = new Access(shared.authorizer(), caller);
+        this.access = new Access(shared.authorizer(), shared.audit(), caller);
         this.exchanges = new Exchanges(context, shared.changes(), names, access);
         this.queues = new QueueDeclarations(context, shared.changes(), shared.client(), strand, names, access, id);
         this.onBlocked = (reason, until) -> strand.execute(() -> block(reason, until));
@@ -173,6 +178,12 @@ final class ClientSession implements VirtualHost {
                     + " with its properties is larger than configured max size " + context.batchBytesMax());
         }
         List<QueueRef> targets = shared.publisher().route(names, exchange, message);
+        if (bytes + DEATH_BYTES > context.batchBytesMax()
+                && targets.stream().anyMatch(target -> target.rules().deadLetterExchange() != null)) {
+            throw ReplyCode.PRECONDITION_FAILED.because(
+                    "message size " + bytes + " leaves no room for the header x-death within the configured max size "
+                            + context.batchBytesMax());
+        }
         if (exchange == null) {
             for (QueueRef target : targets) {
                 access.check(Operation.WRITE, target);

@@ -122,7 +122,7 @@ final class Exchanges {
 
     CompletableFuture<Void> delete(String name, boolean ifUnused) {
         rejectDefault(name);
-        if (name.startsWith(RESERVED)) {
+        if (name.startsWith(RESERVED) || Exchange.predeclaredType(name).isPresent()) {
             throw ReplyCode.ACCESS_REFUSED.because(
                     "deletion of system " + names.describe("exchange", name) + " not allowed");
         }
@@ -145,6 +145,7 @@ final class Exchanges {
             throw ReplyCode.PRECONDITION_FAILED.because(
                     "invalid x-match field value (expected: " + String.join(", ", Binding.MATCHES) + ")");
         }
+        record("create-binding", binding(binding), false);
         return changes.apply(ChangeAmqp.newBuilder().setBind(TopologyMessages.toProto(binding(binding))));
     }
 
@@ -156,7 +157,17 @@ final class Exchanges {
             rejectDefault(binding.destination());
             access.check(Operation.WRITE, names.qualify(binding.destination()));
         }
+        record("delete-binding", binding(binding), true);
         return changes.apply(ChangeAmqp.newBuilder().setUnbind(TopologyMessages.toProto(binding(binding))));
+    }
+
+    /** Repeated declarations and the bindings of temporary queues would flood the audit log. */
+    private void record(String operation, Binding binding, boolean existed) {
+        boolean temporary = binding.toQueue()
+                && context.topology().queue(binding.destination()).isPresent();
+        if (!temporary && context.topology().has(TopologyMessages.toProto(binding)) == existed) {
+            access.record(operation, binding.source(), binding.toString());
+        }
     }
 
     private Binding binding(VirtualHost.Binding given) {

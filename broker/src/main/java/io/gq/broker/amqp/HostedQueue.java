@@ -113,7 +113,10 @@ final class HostedQueue {
                                 strand);
             case SETTLE -> store.settle(request.getSettle()).thenApply(done -> response);
             case PURGE -> store.purge().thenApply(response::setMessages);
-            case COUNT -> completedFuture(response.setMessages(store.ready()).setConsumers(consumers.size()));
+            case COUNT ->
+                completedFuture(response.setMessages(store.ready())
+                        .setDelayed(store.delayed())
+                        .setConsumers(consumers.size()));
             default ->
                 throw new BrokerException(
                         ErrorCode.UNSUPPORTED_VERSION,
@@ -190,6 +193,10 @@ final class HostedQueue {
         long waitNs = Math.min(TICK_MAX_NS, store.tick());
         OptionalLong expiresMs = queue.rules().expiresMs();
         if (expiresMs.isPresent() && consumers.isEmpty()) {
+            store.sinceLastWorker()
+                    .map(idle -> nowNs - idle.toNanos())
+                    .filter(workedNs -> workedNs - usedNs > 0)
+                    .ifPresent(workedNs -> usedNs = workedNs);
             long leftNs = usedNs + TimeUnit.MILLISECONDS.toNanos(expiresMs.getAsLong()) - nowNs;
             abandoned |= leftNs <= 0;
             waitNs = Math.min(waitNs, leftNs);

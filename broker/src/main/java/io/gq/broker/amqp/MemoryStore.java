@@ -13,10 +13,10 @@ import io.gq.core.record.DecodeGate;
 import io.gq.core.record.DecodedBatch;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
-import io.gq.core.service.ByteBudget;
 import io.gq.proto.v1.AmqpMessage;
 import io.gq.proto.v1.AmqpRequest;
 import io.gq.proto.v1.AmqpSettlement;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +24,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,7 +44,7 @@ final class MemoryStore implements QueueStore {
     private final AmqpContext context;
     private final QueueRef queue;
     private final QueueRules rules;
-    private final ByteBudget memory;
+    private final QueueMemory memory;
     private final DeadLetterExchange deadLetters;
     private final long originNs;
     private final NavigableSet<Entry> ready = new TreeSet<>(
@@ -88,7 +89,7 @@ final class MemoryStore implements QueueStore {
     }
 
     /** @param memory the budget of all such queues */
-    MemoryStore(AmqpContext context, QueueRef queue, ByteBudget memory, DeadLetterExchange deadLetters) {
+    MemoryStore(AmqpContext context, QueueRef queue, QueueMemory memory, DeadLetterExchange deadLetters) {
         this.context = context;
         this.queue = queue;
         this.rules = queue.rules();
@@ -126,18 +127,19 @@ final class MemoryStore implements QueueStore {
     }
 
     private void charge(long added) {
-        if ((bytes > 0 && bytes + added > BYTES_MAX) || !memory.tryCharge(added)) {
+        if ((bytes > 0 && bytes + added > BYTES_MAX) || !memory.tryCharge(queue, added)) {
             throw new BrokerException(
                     ErrorCode.CONFLICT,
                     "Queue '" + queue.name() + "' is full. An exclusive or auto-delete queue holds " + BYTES_MAX
-                            + " bytes, and all on one broker " + memory.limit() + ".");
+                            + " bytes, those of a user on one broker " + QueueMemory.OWNER_BYTES_MAX
+                            + ", and all on one broker " + QueueMemory.BYTES_MAX + ".");
         }
         bytes += added;
     }
 
     private void free(Entry entry) {
         bytes -= entry.bytes();
-        memory.release(entry.bytes());
+        memory.release(queue, entry.bytes());
     }
 
     /** Makes due messages ready, passes them to the consumers in turn, and then applies the length limit. */
@@ -174,7 +176,7 @@ final class MemoryStore implements QueueStore {
         Completions.whenDone(
                 completedFuture(entry.message)
                         .thenCompose(dead -> deadLetters.publish(queue.name(), rules, dead, reason)),
-                (done, failure) -> memory.release(size));
+                (done, failure) -> memory.release(queue, size));
     }
 
     private AmqpMessage lease(HostLink link) {
@@ -249,6 +251,16 @@ final class MemoryStore implements QueueStore {
     }
 
     @Override
+    public long delayed() {
+        return delayed.size();
+    }
+
+    @Override
+    public Optional<Duration> sinceLastWorker() {
+        return Optional.empty();
+    }
+
+    @Override
     public void closed(HostLink link) {
         leased.values().stream()
                 .filter(entry -> link.equals(entry.holder))
@@ -269,7 +281,7 @@ final class MemoryStore implements QueueStore {
 
     @Override
     public void close() {
-        memory.release(bytes);
+        memory.release(queue, bytes);
         bytes = 0;
         ready.clear();
         delayed.clear();

@@ -91,7 +91,8 @@ public final class NodeAmqp implements AmqpService {
                 new QueueHost(context, deadLetters, changes::deleteQueue, this::start),
                 new ControllerContact(
                         context, node.changes(), runtime.config().cluster().brokerSessionTimeout()),
-                node.permissions().authorizer());
+                node.permissions().authorizer(),
+                runtime.audit());
         queues.discardTo(deadLetters);
         state.images().onEveryImage(this::onImage);
     }

@@ -10,9 +10,11 @@ import io.gq.core.amqp.AmqpNames;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.service.ByteBudget;
 import io.gq.proto.v1.AmqpExchange;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -42,7 +44,11 @@ final class Publisher {
                         .distinct()
                         .map(key -> QueueRef.Replies.parse(key).or(() -> context.queue(names.qualify(key))))
                 : Routing.queues(context.topology(), exchange, message).stream().map(context::queue);
-        return found.flatMap(Optional::stream).toList();
+        // The queues of one topic all receive what it stores.
+        Set<Object> stores = new HashSet<>();
+        return found.flatMap(Optional::stream)
+                .filter(queue -> stores.add(queue instanceof QueueRef.Replicated ? queue.topic() : queue.id()))
+                .toList();
     }
 
     /** @throws AmqpException PRECONDITION_FAILED if it is too long */

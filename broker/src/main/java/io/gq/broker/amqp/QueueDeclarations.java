@@ -82,6 +82,14 @@ final class QueueDeclarations {
         if (isAnothers(queue)) {
             throw locked(name);
         }
+        String host = queue.rules().virtualHost();
+        // From /, every queue can be reached by its name in gq.
+        if (!host.equals(names.virtualHost())
+                && !host.equals(AmqpNames.ROOT)
+                && !names.virtualHost().equals(AmqpNames.ROOT)) {
+            throw ReplyCode.PRECONDITION_FAILED.because(
+                    names.describe("queue", name) + " has the same name in gq as a queue of vhost '" + host + "'");
+        }
         checkServed(queue);
     }
 
@@ -173,7 +181,7 @@ final class QueueDeclarations {
         String qualified = names.qualify(name);
         boolean inMemory = declared.exclusive() || declared.autoDelete();
         boolean exempt = inMemory && declared.name().isEmpty();
-        if (!exempt) {
+        if (!exempt || context.images().image().security().tenantOf(qualified).isPresent()) {
             access.checkCreate(
                     qualified,
                     !inMemory && context.images().image().topic(qualified).isPresent());
@@ -195,6 +203,10 @@ final class QueueDeclarations {
                         .setConnection(declared.exclusive() ? connection : 0)
                         .setAutoDelete(declared.autoDelete())
                         .setUser(exempt ? access.principal().toString() : "")
+                        .setOwner(
+                                access.principal().isAnonymous()
+                                        ? ""
+                                        : access.principal().toString())
                         .putAllConfig(rules.config())));
     }
 
@@ -252,7 +264,8 @@ final class QueueDeclarations {
         }
         return client.call(queue, QueueClient.request(queue).setCount(false))
                 .thenCompose(counts -> {
-                    if ((ifUnused && counts.getConsumers() > 0) || (ifEmpty && counts.getMessages() > 0)) {
+                    if ((ifUnused && counts.getConsumers() > 0)
+                            || (ifEmpty && counts.getMessages() + counts.getDelayed() > 0)) {
                         throw ReplyCode.PRECONDITION_FAILED.because(names.describe("queue", name)
                                 + (ifUnused && counts.getConsumers() > 0 ? " in use" : " not empty"));
                     }
@@ -264,6 +277,7 @@ final class QueueDeclarations {
     /** As in RabbitMQ, whoever may consume all messages may also purge them. */
     CompletableFuture<Long> purge(String name) {
         QueueRef queue = require(name, Operation.READ);
+        access.record("purge-queue", queue.topic(), "queue " + queue.name());
         return client.call(queue, QueueClient.request(queue).setPurge(true)).thenApply(AmqpResponse::getMessages);
     }
 }

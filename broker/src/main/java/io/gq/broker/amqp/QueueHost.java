@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
-import io.gq.core.service.ByteBudget;
 import io.gq.proto.v1.AmqpRequest;
 import io.gq.proto.v1.AmqpResponse;
 import java.util.Map;
@@ -20,13 +19,11 @@ import org.jspecify.annotations.Nullable;
 /** Serves the queues that this broker leads or has in its memory, to the connections of all brokers. Thread-safe. */
 final class QueueHost {
 
-    private static final long MEMORY_BYTES_MAX = 64 << 20;
-
     private final AmqpContext context;
     private final DeadLetterExchange deadLetters;
     private final Function<QueueRef, CompletableFuture<?>> deletions;
     private final Runnable onUse;
-    private final ByteBudget memory = new ByteBudget(MEMORY_BYTES_MAX);
+    private final QueueMemory memory = new QueueMemory();
     private final Map<Long, HostedQueue> queues = new ConcurrentHashMap<>();
     private final Set<HostLink> links = new CopyOnWriteArraySet<>();
     private volatile boolean draining;

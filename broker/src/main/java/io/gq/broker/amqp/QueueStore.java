@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import io.gq.core.BrokerException;
 import io.gq.proto.v1.AmqpMessage;
 import io.gq.proto.v1.AmqpRequest;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,12 @@ interface QueueStore {
 
     /** The messages that wait for a consumer. */
     long ready();
+
+    /** The messages that are stored but not due yet. */
+    long delayed();
+
+    /** Returns how long ago a worker, which may use another protocol, last held or requested a message. Empty unless that was lately. */
+    Optional<Duration> sinceLastWorker();
 
     /** The consumers and unacknowledged messages of a link have no broker any longer. */
     void closed(HostLink link);

@@ -27,6 +27,7 @@ import io.gq.proto.v1.AmqpSettlement;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A queue of gq that this broker leads. */
 final class ReplicatedStore implements QueueStore {
+
+    /** The worker as which it leases the messages beyond the length limit. */
+    private static final String TRIMMER = "x-max-length";
 
     private static final int LEASE_RECORDS_MAX = 1_000;
     private static final int LEASE_BYTES_MAX = 256 << 10;
@@ -120,7 +124,7 @@ final class ReplicatedStore implements QueueStore {
         if (excess <= 0) {
             return completedFuture(null);
         }
-        return lease("x-max-length", (int) Math.min(excess, LEASE_RECORDS_MAX))
+        return lease(TRIMMER, (int) Math.min(excess, LEASE_RECORDS_MAX))
                 .thenCompose(oldest -> oldest.isEmpty()
                         ? completedFuture(null)
                         : settle(
@@ -268,6 +272,25 @@ final class ReplicatedStore implements QueueStore {
     @Override
     public long ready() {
         return context.queues().depth(image).pending();
+    }
+
+    @Override
+    public long delayed() {
+        return context.queues().depth(image).delayed();
+    }
+
+    @Override
+    public Optional<Duration> sinceLastWorker() {
+        try {
+            return context.queues().workers(image).stream()
+                    .filter(worker -> !worker.name().equals(TRIMMER))
+                    .map(worker -> worker.leased() > 0
+                            ? Duration.ZERO
+                            : Objects.requireNonNullElse(worker.sinceLastPoll(), Duration.ZERO))
+                    .min(Comparator.naturalOrder());
+        } catch (BrokerException e) {
+            return Optional.of(Duration.ZERO); // only its leader can tell that it is unused
+        }
     }
 
     /** The leases outlive the link, because their broker may open another. */

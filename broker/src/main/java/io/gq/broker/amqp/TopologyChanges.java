@@ -61,41 +61,64 @@ final class TopologyChanges {
 
     /** Succeeds too if a queue of that name was created meanwhile. */
     CompletableFuture<Void> createQueue(Principal principal, String name, QueueRules rules) {
-        return tolerating(
-                        ErrorCode.TOPIC_EXISTS,
-                        () -> context.images().current().topic(name).isPresent()
-                                ? completedFuture(null)
-                                : context.topics()
-                                        .create(
-                                                principal,
-                                                new TopicService.NewTopic(name, 1, 0, QueueRules.TOPIC_CONFIG),
-                                                CREATION_TIMEOUT))
-                .thenCompose(created -> changes.latest())
-                .thenCompose(image -> tolerating(ErrorCode.QUEUE_EXISTS, () -> {
-                    TopicImage topic = image.topic(name).orElseThrow(() -> QueueClient.gone(name));
-                    if (topic.partitions().size() > 1) {
-                        throw new BrokerException(
-                                ErrorCode.CONFLICT,
-                                "Topic '" + name + "' exists with several partitions, and an AMQP queue needs one.");
-                    }
-                    return context.queues()
-                            .service()
-                            .create(
-                                    principal,
-                                    new QueueService.NewQueue(
-                                            name, name, false, rules.policy(wasCreatedForQueue(topic))));
-                }))
-                .thenCompose(created -> changes.latest())
+        return createTopic(principal, name)
+                .thenCompose(created -> changes.latest()
+                        .thenCompose(image -> tolerating(ErrorCode.QUEUE_EXISTS, () -> {
+                            checkUsable(image.topic(name).orElseThrow(() -> QueueClient.gone(name)));
+                            return context.queues()
+                                    .service()
+                                    .create(
+                                            principal,
+                                            new QueueService.NewQueue(name, name, false, rules.policy(created)));
+                        }))
+                        .thenCompose(done -> changes.latest())
+                        .thenCompose(
+                                image -> created ? onWorker(() -> claimTopic(image, name)) : completedFuture(image)))
                 .thenCompose(image -> awaitEverywhere());
     }
 
-    /** The declaration that created the topic may be another client's, which is about to lose the race for the queue. */
-    private boolean wasCreatedForQueue(TopicImage topic) {
-        return topic.config().entrySet().containsAll(QueueRules.TOPIC_CONFIG.entrySet())
-                && context.clock().millis() - topic.createdMs() < CREATION_TIMEOUT.toMillis();
+    /** Returns whether this call has created it. */
+    private CompletableFuture<Boolean> createTopic(Principal principal, String name) {
+        if (context.images().image().topic(name).isPresent()) {
+            return completedFuture(false);
+        }
+        return onWorker(() -> context.topics()
+                        .create(
+                                principal,
+                                new TopicService.NewTopic(name, 1, 0, QueueRules.TOPIC_CONFIG),
+                                CREATION_TIMEOUT))
+                .thenApply(topic -> true)
+                .exceptionallyCompose(
+                        failure -> ErrorMapping.toBrokerException(failure).code() == ErrorCode.TOPIC_EXISTS
+                                ? completedFuture(false)
+                                : failedFuture(failure));
     }
 
-    /** Deletes its topic too, if that was created for it and has no other queue. */
+    private static void checkUsable(TopicImage topic) {
+        if (topic.partitions().size() > 1) {
+            throw new BrokerException(
+                    ErrorCode.CONFLICT,
+                    "Topic '" + topic.name() + "' exists with several partitions, and an AMQP queue needs one.");
+        }
+        if (topic.config().getOrDefault("cleanup_policy", "").contains("compact")) {
+            throw new BrokerException(
+                    ErrorCode.CONFLICT, "Topic '" + topic.name() + "' is compacted, and AMQP's messages have no keys.");
+        }
+    }
+
+    /** Another client may have found the new topic and declared the queue first. Only the topic's creator knows that it is the queue's own. */
+    private CompletableFuture<ClusterImage> claimTopic(ClusterImage image, String name) {
+        return image.topic(name).stream()
+                .flatMap(topic -> topic.queues().stream())
+                .filter(queue -> queue.name().equals(name)
+                        && new QueueRules(queue.policy().config()).borrowsTopic())
+                .findAny()
+                .map(queue ->
+                        changes.propose(proposals.alterQueue(image, queue, QueueRules.owningTopic(queue.policy()))))
+                .orElseGet(() -> completedFuture(image));
+    }
+
+    /** Deletes its topic too, if that was created for it, and no other queue or route uses it. */
     CompletableFuture<Void> deleteQueue(QueueRef queue) {
         if (!(queue instanceof QueueRef.Replicated replicated)) {
             return apply(ChangeAmqp.newBuilder()
@@ -109,14 +132,22 @@ final class TopologyChanges {
                 .orElse(replicated.placed().topic());
         Principal principal = AmqpContext.BROKER.expecting(
                 List.of(topic.identity(), replicated.placed().queue().identity()));
-        CompletableFuture<Void> deleted = queue.rules().ownsTopic()
-                        && topic.queues().equals(List.of(replicated.placed().queue()))
+        CompletableFuture<Void> deleted = endsWith(topic, replicated)
                 ? tolerating(
                         ErrorCode.UNKNOWN_TOPIC, () -> context.topics().delete(principal, topic.name(), Duration.ZERO))
                 : tolerating(
                         ErrorCode.UNKNOWN_QUEUE,
                         () -> context.queues().service().delete(principal, queue.name()));
         return deleted.thenCompose(done -> changes.latest()).thenCompose(image -> awaitEverywhere());
+    }
+
+    private boolean endsWith(TopicImage topic, QueueRef.Replicated queue) {
+        return topic.queues().size() == 1
+                && topic.queues().get(0).id().equals(queue.placed().queue().id())
+                && new QueueRules(topic.queues().get(0).policy().config()).ownsTopic()
+                && context.images().image().routes().stream()
+                        .noneMatch(route -> route.source().equals(topic.name())
+                                || route.definition().destinations().contains(topic.name()));
     }
 
     /** Completes once every broker has this one's metadata, or is marked as failed. */

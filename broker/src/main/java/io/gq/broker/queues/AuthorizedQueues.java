@@ -48,7 +48,14 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
     @Override
     public CompletableFuture<Queue> alter(Principal principal, String name, UnaryOperator<QueuePolicy> change) {
         checkQueue(principal, Operation.ALTER_CONFIGS, name);
-        return service.alter(principal, name, change);
+        return service.alter(principal, name, before -> {
+            QueuePolicy after = change.apply(before);
+            if (QueueConfig.discardsDeadLetters(before.config()) && !QueueConfig.discardsDeadLetters(after.config())) {
+                checkTopic(
+                        principal, Operation.WRITE, after.deadLetterTopic()); // an AMQP declaration does not check it
+            }
+            return after;
+        });
     }
 
     @Override

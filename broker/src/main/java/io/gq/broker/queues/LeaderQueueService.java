@@ -330,6 +330,12 @@ final class LeaderQueueService implements QueueService {
                         leads -> led.replica().deliveries().completions().cancelAll(), env.reads());
     }
 
+    /** The workers that hold leases here, or have requested some lately. */
+    Collection<Worker> localWorkers(QueueImage queue) {
+        return workers.list(queue.id(), queues.serving(queue, 0).leader().leasedByWorker())
+                .values();
+    }
+
     @Override
     public CompletableFuture<WorkerPage> workers(Principal principal, String queue, String after, int max) {
         QueueChecks.pageSize(max);

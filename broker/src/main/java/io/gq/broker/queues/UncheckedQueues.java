@@ -7,6 +7,7 @@ import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.Settlement;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.WorkStream;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class UncheckedQueues {
 
     private final LedQueues queues;
-    private final QueueService service;
+    private final LeaderQueueService service;
 
-    UncheckedQueues(LedQueues queues, QueueService service) {
+    UncheckedQueues(LedQueues queues, LeaderQueueService service) {
         this.queues = queues;
         this.service = service;
     }
@@ -40,6 +41,15 @@ public final class UncheckedQueues {
     /** @throws BrokerException NOT_LEADER */
     public QueueDepth depth(QueueImage queue) {
         return queues.serving(queue, 0).leader().depth();
+    }
+
+    /**
+     * Returns the workers of all protocols that hold leases, or have requested some in the last seconds.
+     *
+     * @throws BrokerException NOT_LEADER
+     */
+    public Collection<QueueService.Worker> workers(QueueImage queue) {
+        return service.localWorkers(queue);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.core.TopicId;
+import io.gq.core.queue.QueueConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class ImageNames implements ResourceNames {
                         queue.name(),
                         topic.name(),
                         queue.policy().deadLetterTopic(),
+                        QueueConfig.discardsDeadLetters(queue.policy().config()),
                         queue.policy().jobs(),
                         queue.shareGroup());
                 byName.put(queue.name(), topics);

@@ -22,11 +22,12 @@ public interface ResourceNames {
     }
 
     /** @param shareGroup the share group that consumes the queue, or empty */
-    record QueueTopics(String queue, String topic, String deadLetterTopic, boolean jobs, String shareGroup) {
+    record QueueTopics(
+            String queue, String topic, String deadLetterTopic, boolean discards, boolean jobs, String shareGroup) {
 
-        /** A queue holds back the retention of its topic, and keeps writing to its dead-letter topic. */
+        /** A queue holds back the retention of its topic, and keeps writing to its dead-letter topic unless it discards dead records. */
         public List<String> held() {
-            return List.of(topic, deadLetterTopic);
+            return discards ? List.of(topic) : List.of(topic, deadLetterTopic);
         }
     }
 }

@@ -44,6 +44,7 @@ class AuthorizedQueuesTest {
                             name,
                             name.equals("work-on-secrets") ? "secret" : "work",
                             "work-dead",
+                            false,
                             name.equals("jobs"),
                             name.equals("shared") ? "denied" : ""));
                 }

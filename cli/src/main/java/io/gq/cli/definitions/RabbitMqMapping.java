@@ -186,6 +186,9 @@ final class RabbitMqMapping {
         require(
                 toQueue ? queues.containsKey(destination) : hasExchange(destination),
                 "its destination is not imported");
+        require(
+                !arguments(item).containsValue("undefined"),
+                "RabbitMQ exports the text 'undefined' and a void argument alike, so its client must declare it");
         Map<String, String> arguments = new HashMap<>();
         arguments(item)
                 .forEach(

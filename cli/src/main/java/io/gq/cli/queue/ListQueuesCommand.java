@@ -9,6 +9,7 @@ import io.gq.cli.support.Terminal;
 import io.gq.cli.support.Values;
 import io.gq.client.GqClient;
 import io.gq.client.queue.QueueDescription;
+import io.gq.core.queue.QueueConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +40,8 @@ public final class ListQueuesCommand extends ClientCommand {
                     queue.name(),
                     queue.topic(),
                     Values.text(queue.lease()),
-                    queue.attemptsMax(),
-                    queue.deadLetterTopic(),
+                    QueueConfig.hasUnlimitedAttempts(queue.config()) ? "unlimited" : queue.attemptsMax(),
+                    QueueConfig.discardsDeadLetters(queue.config()) ? "-" : queue.deadLetterTopic(),
                     queue.paused() ? "paused" : "active");
             json.add(QueueText.json(queue));
         }

@@ -7,6 +7,7 @@ import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
 import io.gq.core.QueueLimits;
 import io.gq.core.QueueRange;
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.queue.QueueConfig;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,12 +51,23 @@ final class QueueText {
         return (queue.jobs() ? "job queue " : "queue ") + queue.name() + " over topic " + queue.topic()
                 + of(queue.range()) + ": lease "
                 + Values.text(queue.lease()) + ", "
-                + Amounts.count(queue.attemptsMax(), "attempt") + ", backoff " + retries(queue) + ", dead letters in "
-                + queue.deadLetterTopic()
+                + (QueueConfig.hasUnlimitedAttempts(queue.config())
+                        ? "unlimited attempts"
+                        : Amounts.count(queue.attemptsMax(), "attempt"))
+                + ", backoff " + retries(queue) + ", " + deadLetters(queue)
                 + (queue.byKey() ? "; ordered by key" : "")
                 + (queue.priorities() ? "; by priority" : "")
                 + (queue.hold().isZero() ? "" : "; holds records for " + Values.text(queue.hold()))
                 + limits(queue.limits()) + config(queue) + (queue.paused() ? "; PAUSED" : "") + "\n";
+    }
+
+    private static String deadLetters(QueueDescription queue) {
+        if (!QueueConfig.discardsDeadLetters(queue.config())) {
+            return "dead letters in " + queue.deadLetterTopic();
+        }
+        return new QueueRules(queue.config()).deadLetterExchange() == null
+                ? "dead records are discarded"
+                : "dead records go to its dead-letter exchange";
     }
 
     /** Continues a phrase that names the topic. */

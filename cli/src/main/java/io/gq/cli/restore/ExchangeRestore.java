@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The exchanges and bindings that a restore creates.
@@ -31,7 +32,7 @@ record ExchangeRestore(List<Exchange> exchanges, List<Binding> bindings, List<St
      * A restore of everything has all exchanges, and any other those through which messages reach its queues. A renamed queue is a copy,
      * which must not receive new messages.
      *
-     * @param existing is called only if the backup has something to restore
+     * @param existing is called only if the backup has exchanges or bindings
      */
     static ExchangeRestore plan(
             BackupMetadata metadata, RestorePlan plan, boolean everything, Supplier<List<Exchange>> existing) {
@@ -65,7 +66,7 @@ record ExchangeRestore(List<Exchange> exchanges, List<Binding> bindings, List<St
             notices.add(
                     "The bindings of these renamed queues are not restored: " + RestorePlanner.names(renamed) + ".");
         }
-        Map<String, Exchange> present = exchanges.isEmpty() && bindings.isEmpty()
+        Map<String, Exchange> present = saved.equals(BackupExchanges.NONE)
                 ? Map.of()
                 : existing.get().stream().collect(Collectors.toMap(Exchange::name, Function.identity()));
         List<String> different = exchanges.stream()
@@ -76,6 +77,21 @@ record ExchangeRestore(List<Exchange> exchanges, List<Binding> bindings, List<St
         if (!different.isEmpty()) {
             notices.add("These exchanges exist with other properties, which they keep: "
                     + RestorePlanner.names(different) + ".");
+        }
+        Set<String> targets = Stream.concat(
+                        plan.topics().stream()
+                                .flatMap(topic -> topic.queues().stream())
+                                .flatMap(queue -> queue.deadLetterExchange().stream()),
+                        exchanges.stream().map(Exchange::alternate))
+                .collect(Collectors.toSet());
+        List<String> missing = saved.exchanges().stream()
+                .map(Exchange::name)
+                .filter(name -> targets.contains(name) && !needed.test(name) && !present.containsKey(name))
+                .toList();
+        if (!missing.isEmpty()) {
+            notices.add(
+                    "Messages are dropped until these dead-letter or alternate exchanges are restored with their queues, or declared again: "
+                            + RestorePlanner.names(missing) + ".");
         }
         return new ExchangeRestore(
                 exchanges.stream()

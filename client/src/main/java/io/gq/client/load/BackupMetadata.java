@@ -1,6 +1,8 @@
 package io.gq.client.load;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.gq.core.amqp.AmqpNames;
+import io.gq.core.amqp.QueueRules;
 import io.gq.proto.v1.ClusterImageRecord;
 import io.gq.proto.v1.PartitionAssignment;
 import io.gq.proto.v1.QueueRecord;
@@ -11,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -65,7 +68,21 @@ public record BackupMetadata(
     }
 
     /** A queue, with the definition that {@link LoadedQueue} takes. */
-    public record Queue(String name, String deadLetterTopic, ByteBuffer definition) {}
+    public record Queue(String name, String deadLetterTopic, ByteBuffer definition) {
+
+        /** Returns the name in gq of the exchange to which an AMQP client has directed its dead letters, unless that is the default one. */
+        public Optional<String> deadLetterExchange() {
+            try {
+                QueueRules rules = new QueueRules(
+                        QueueRecord.parseFrom(definition.duplicate()).getConfigMap());
+                return Optional.ofNullable(rules.deadLetterExchange())
+                        .filter(exchange -> !exchange.isEmpty())
+                        .map(AmqpNames.of(rules.virtualHost())::qualify);
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalArgumentException("The definition of queue " + name + " is malformed.", e);
+            }
+        }
+    }
 
     /** A route, with every topic that it reads or writes. */
     public record Route(String name, Set<String> topics, ByteBuffer definition) {

@@ -12,8 +12,10 @@ import io.gq.core.amqp.TemporaryQueue;
 import io.gq.core.service.ExchangeService;
 import io.gq.gateway.cluster.Cluster;
 import io.gq.gateway.cluster.Texts;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +59,7 @@ record ExchangesResource(Cluster cluster) {
             @Nullable String queue,
             @Nullable String exchange,
             @Nullable String routingKey,
-            @Nullable Map<String, String> arguments) {
+            @Nullable Map<String, Object> arguments) {
 
         static BindingView of(Binding binding) {
             return new BindingView(
@@ -65,12 +67,17 @@ record ExchangesResource(Cluster cluster) {
                     binding.toQueue() ? binding.destination() : null,
                     binding.toQueue() ? null : binding.destination(),
                     binding.routingKey(),
-                    binding.arguments());
+                    new TreeMap<>(binding.arguments()));
         }
 
         Binding binding() {
-            Map<String, String> given = requireNonNullElse(arguments, Map.of());
-            given.forEach((name, value) -> Inputs.required("arguments." + name, value));
+            Map<String, String> given = new HashMap<>();
+            requireNonNullElse(arguments, Map.<String, Object>of()).forEach((name, value) -> {
+                Inputs.check(
+                        value instanceof String,
+                        "The argument " + name + " must be a string, such as \"(integer) 5\" for a number.");
+                given.put(name, (String) value);
+            });
             return Binding.toEither(
                     Inputs.required("source", source),
                     requireNonNullElse(routingKey, ""),

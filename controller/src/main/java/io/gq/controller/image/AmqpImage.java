@@ -153,6 +153,16 @@ public final class AmqpImage {
         return found[0];
     }
 
+    public boolean isBound(String queue) {
+        return !bindingsTo(queue, true).isEmpty();
+    }
+
+    /** Counts the bindings whose source starts with the prefix. */
+    public int bindingCount(String prefix) {
+        return range(bySource, first(prefix, ""), binding -> binding.getSource().startsWith(prefix))
+                .size();
+    }
+
     private List<AmqpBinding> bindingsTo(String destination, boolean queue) {
         AmqpBinding first = AmqpBinding.newBuilder()
                 .setToQueue(queue)

@@ -21,6 +21,9 @@ public final class AmqpControl {
     static final int ARGUMENT_BYTES_MAX = 4 << 10;
     private static final int BINDING_BYTES_MAX = 32 << 20;
 
+    /** A tenant may use this fraction of the exchanges and bindings, so that it cannot exhaust them for the others. */
+    static final int TENANT_SHARE = 10;
+
     private AmqpControl() {}
 
     @SuppressWarnings("ReferenceEquality") // an image returns itself if nothing changes
@@ -37,7 +40,7 @@ public final class AmqpControl {
 
     private static AmqpImage changed(ClusterImage image, AmqpImage amqp, ChangeAmqp change) {
         return switch (change.getChangeCase()) {
-            case DECLARE_EXCHANGE -> declare(amqp, change.getDeclareExchange());
+            case DECLARE_EXCHANGE -> declare(image, amqp, change.getDeclareExchange());
             case DELETE_EXCHANGE -> delete(amqp, change.getDeleteExchange());
             case BIND -> bind(image, amqp, change.getBind());
             case UNBIND -> amqp.without(List.of(change.getUnbind()));
@@ -52,11 +55,20 @@ public final class AmqpControl {
         };
     }
 
-    private static AmqpImage declare(AmqpImage amqp, AmqpExchange exchange) {
+    private static AmqpImage declare(ClusterImage image, AmqpImage amqp, AmqpExchange exchange) {
         if (amqp.exchange(exchange.getName()).isPresent()) {
             return amqp;
         }
         checkLimit("number of exchanges", amqp.exchangeCount() + 1L, EXCHANGES_MAX);
+        image.security()
+                .tenantOf(exchange.getName())
+                .ifPresent(tenant -> checkLimit(
+                        "number of exchanges of tenant " + tenant.name(),
+                        amqp.exchanges().stream()
+                                        .filter(other -> tenant.owns(other.getName()))
+                                        .count()
+                                + 1,
+                        EXCHANGES_MAX / TENANT_SHARE));
         return amqp.with(exchange);
     }
 
@@ -86,6 +98,12 @@ public final class AmqpControl {
                 ARGUMENT_BYTES_MAX);
         checkLimit("number of bindings", amqp.bindingCount() + 1L, BINDINGS_MAX);
         checkLimit("bytes of all bindings", amqp.bindingBytes() + binding.getSerializedSize(), BINDING_BYTES_MAX);
+        image.security()
+                .tenantOf(binding.getSource())
+                .ifPresent(tenant -> checkLimit(
+                        "number of bindings of tenant " + tenant.name(),
+                        amqp.bindingCount(tenant.name() + ".") + 1L,
+                        BINDINGS_MAX / TENANT_SHARE));
         return amqp.with(binding);
     }
 
@@ -106,6 +124,17 @@ public final class AmqpControl {
                     "number of exclusive and auto-delete queues on broker " + queue.getNodeId(),
                     held + 1,
                     QUEUES_PER_BROKER_MAX);
+        }
+        if (!queue.getOwner().isEmpty() && amqp.queueCount() >= QUEUES_PER_BROKER_MAX / 2) {
+            checkLimit(
+                    "number of exclusive and auto-delete queues of " + queue.getOwner() + " on broker "
+                            + queue.getNodeId(),
+                    amqp.queues().stream()
+                                    .filter(other -> other.getNodeId() == queue.getNodeId()
+                                            && other.getOwner().equals(queue.getOwner()))
+                                    .count()
+                            + 1,
+                    QUEUES_PER_BROKER_MAX / 2);
         }
         return amqp.with(queue);
     }

@@ -15,6 +15,7 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.TopicId;
 import io.gq.core.TopicName;
+import io.gq.core.amqp.QueueRules;
 import io.gq.proto.v1.AddPartitionsCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.ConfirmDeletion;
@@ -116,6 +117,13 @@ public final class TopicControl {
         return Decision.of(image, () -> {
             TopicImage topic = find(image, command.getName(), command.getTopicId());
             for (QueueImage queue : topic.queues()) {
+                if (new QueueRules(queue.policy().config()).isDeclared()
+                        || image.amqp().isBound(queue.name())) {
+                    throw new BrokerException(
+                            ErrorCode.INVALID_PARTITIONS,
+                            "cannot add partitions to topic '" + topic.name() + "': AMQP uses its queue '"
+                                    + queue.name() + "', and needs it to have one");
+                }
                 if (!queue.keepsPartitions().isEmpty()) {
                     throw new BrokerException(
                             ErrorCode.INVALID_PARTITIONS,

@@ -11,6 +11,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.security.Tenant;
 import io.gq.proto.v1.AmqpBinding;
 import io.gq.proto.v1.AmqpExchange;
 import io.gq.proto.v1.AmqpMemoryQueue;
@@ -156,6 +157,31 @@ class AmqpControlTest {
         }
 
         assertThat(decide(queue(QUEUE)).message()).contains("on broker 1: 10001");
+    }
+
+    @Test
+    void shouldLeaveExchangesBindingsAndQueuesToOtherTenantsAndUsers() {
+        image = image.change(0)
+                .security(image.security().withTenant(new Tenant("acme", 0, 0, 0)))
+                .build();
+        int exchanges = AmqpControl.EXCHANGES_MAX / AmqpControl.TENANT_SHARE;
+        for (int i = 0; i < exchanges; i++) {
+            apply(exchange("acme.x" + i, false));
+        }
+        for (int i = 0; i < AmqpControl.BINDINGS_MAX / AmqpControl.TENANT_SHARE; i++) {
+            apply(bind("acme.x" + i % exchanges, "acme.x" + i / exchanges, false));
+        }
+        for (int i = 0; i < AmqpControl.QUEUES_PER_BROKER_MAX / 2; i++) {
+            apply(queue(QUEUE.toBuilder().setName("q" + i).setOwner("ann").build()));
+        }
+
+        assertThat(decide(exchange("acme.more", false)).message()).contains("exchanges of tenant acme: 1001");
+        assertThat(decide(bind("acme.x0", "acme.x999", false)).message()).contains("bindings of tenant acme: 10001");
+        assertThat(decide(queue(QUEUE.toBuilder().setOwner("ann").build())).message())
+                .contains("of ann on broker 1: 5001");
+        apply(exchange("other.x", false));
+        apply(bind("other.x", "other.x", false));
+        apply(queue(QUEUE.toBuilder().setOwner("bob").build()));
     }
 
     @Test

@@ -176,6 +176,20 @@ public record QueueRules(Map<String, String> config) {
         return Boolean.parseBoolean(config.get(OWNS_TOPIC));
     }
 
+    /** Whether a client has declared it on a topic that existed. */
+    public boolean borrowsTopic() {
+        return isDeclared() && !ownsTopic();
+    }
+
+    /** Whether an AMQP client has declared it. */
+    public boolean isDeclared() {
+        return config.containsKey(NAME);
+    }
+
+    public static QueuePolicy owningTopic(QueuePolicy policy) {
+        return policy.withConfig(Map.of(OWNS_TOPIC, "true"));
+    }
+
     public OptionalLong messageTtlMs() {
         return number(MESSAGE_TTL);
     }

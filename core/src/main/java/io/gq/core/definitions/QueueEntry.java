@@ -1,5 +1,6 @@
 package io.gq.core.definitions;
 
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.queue.QueuePolicy;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,6 @@ public record QueueEntry(
 
     /** The broker creates and deletes these queues for Kafka's share groups. */
     boolean belongsToShareGroup() {
-        return name.startsWith("share.") && !policy.jobs();
+        return name.startsWith("share.") && !policy.jobs() && !new QueueRules(policy.config()).isDeclared();
     }
 }

@@ -2,8 +2,10 @@ package io.gq.core.definitions;
 
 import static io.gq.core.definitions.Definitions.orNone;
 
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.definitions.Draft.Phase;
 import io.gq.core.queue.JobTopics;
+import io.gq.core.queue.QueueConfig;
 import java.util.List;
 
 /** Plans the changes to queues. */
@@ -69,6 +71,15 @@ record QueuePlanner(Comparison comparison, Draft draft) {
             return;
         }
         draft.rejectFixed(change, FIXED);
+        if (!QueueConfig.ofAmqp(existing.policy().config())
+                .equals(QueueConfig.ofAmqp(listed.policy().config()))) {
+            draft.reject(
+                    Kind.QUEUE,
+                    name,
+                    new QueueRules(existing.policy().config()).isDeclared()
+                            ? "An AMQP client has declared it, so its config must repeat the settings that start with amqp. Copy them from an export."
+                            : "Only a new queue can have settings that start with amqp.");
+        }
         draft.add(
                 Phase.QUEUES,
                 change,

@@ -4,6 +4,7 @@ import static io.gq.core.definitions.Definitions.orNone;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.amqp.QueueRules;
 import io.gq.core.definitions.Change.Difference;
 import io.gq.core.definitions.ClusterAccess.Topic;
 import io.gq.core.definitions.Draft.Phase;
@@ -39,7 +40,10 @@ final class TopicPlanner {
         deadLetterOwners.putAll(deadLetterOwners(comparison.queuesAfter(), comparison.routesAfter()));
         state.queues().forEach((name, queue) -> {
             QueuePolicy policy = queue.policy();
-            if (policy.jobs() || policy.byKey() || policy.limits().any()) {
+            if (policy.jobs()
+                    || policy.byKey()
+                    || policy.limits().any()
+                    || new QueueRules(policy.config()).isDeclared()) {
                 fixedBy.put(queue.topic(), name);
             }
         });
@@ -156,7 +160,8 @@ final class TopicPlanner {
             draft.reject(
                     Kind.TOPIC,
                     name,
-                    partitions + ", because queue " + fixedBy.get(name) + " holds jobs, orders by key or has limits.");
+                    partitions + ", because queue " + fixedBy.get(name)
+                            + " holds jobs, orders by key, has limits or serves AMQP.");
         }
         if (topic.replicas() != 0 && topic.replicas() != existing.replicas()) {
             draft.reject(

@@ -19,6 +19,7 @@ import com.rabbitmq.client.impl.AMQChannel;
 import com.rabbitmq.client.impl.AMQConnection;
 import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.LongStringHelper;
+import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.client.queue.NewQueue;
 import io.gq.core.security.Acl;
@@ -26,6 +27,7 @@ import io.gq.core.security.AclFilter;
 import io.gq.core.security.Operation;
 import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.Resource;
+import io.gq.core.security.Tenant;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SecureCluster;
 import io.gq.testing.TestProvider;
@@ -289,5 +291,59 @@ class AmqpSecurityTest {
         channel.waitForConfirmsOrDie(PATIENCE.toMillis());
         await().atMost(PATIENCE).until(() -> events.contains("unblocked"));
         assertThat(drain(channel, "full")).isEqualTo(sent);
+    }
+
+    @Test
+    void shouldGrantNothingThroughTheUnusedDeadLetterTopicOfAQueue() throws Exception {
+        secure.createUser("dan", all("dan", "dans"));
+        secure.admin().security().createAcls(List.of(all("dan", "payroll-dead")));
+        secure.awaitPropagation();
+        channel("dan").queueDeclare("dans", true, false, false, null);
+        channel(SecureCluster.ADMIN).queueDeclare("payroll", true, false, false, null);
+
+        assertThat(secure.run(Tool.GQ_ADMIN, "dan", "alter-queue", "dans", "--config", "dead_letters=topic")
+                        .err())
+                .contains("UNAUTHORIZED", "dans-dead");
+        assertThat(secure.run(Tool.GQ_ADMIN, "dan", "delete-queue", "payroll").err())
+                .contains("UNAUTHORIZED");
+    }
+
+    @Test
+    void shouldLeaveMemoryToOthersAndKeepStrangersOutOfATenantsVirtualHost() throws Exception {
+        secure.admin().security().putTenant(new Tenant("acme", 0, 0, 0));
+        secure.createUser("greedy", all("greedy", "none"));
+        Channel greedy = channel("greedy");
+        greedy.confirmSelect();
+        for (int queue = 0; queue < 6; queue++) {
+            String name = greedy.queueDeclare().getQueue();
+            for (int i = 0; i < 18; i++) {
+                greedy.basicPublish("", name, null, new byte[900_000]);
+            }
+        }
+        assertThat(greedy.waitForConfirms(PATIENCE.toMillis())).isFalse();
+
+        Channel other = channel(SecureCluster.ADMIN);
+        other.confirmSelect();
+        other.basicPublish("", other.queueDeclare().getQueue(), null, new byte[900_000]);
+
+        assertThat(other.waitForConfirms(PATIENCE.toMillis())).isTrue();
+        assertThat(failureOf(channel("greedy", SecureCluster.password("greedy"), "acme"), Channel::queueDeclare))
+                .startsWith("403");
+    }
+
+    @Test
+    void shouldAcceptATokenWithAnyUserNameAndAuditBindingsAndPurges() throws Exception {
+        Tool.Run created = secure.run(Tool.GQ_ADMIN, SecureCluster.ADMIN, "create-token", SecureCluster.ADMIN);
+        Channel channel = channel("anything", created.out().replaceFirst("(?s).*(gq_\\w{16}_\\w{64}).*", "$1"), "/");
+        channel.queueDeclare("audited", true, false, false, null);
+
+        channel.queueBind("audited", "amq.topic", "#");
+        channel.queueUnbind("audited", "amq.topic", "#");
+        channel.queuePurge("audited");
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(secure.run(Tool.GQ_ADMIN, SecureCluster.ADMIN, "audit")
+                                .out())
+                        .contains("create-binding", "delete-binding", "purge-queue"));
     }
 }

@@ -25,6 +25,7 @@ class RestExchangesTest {
         other.post(204, "/bindings", binding);
         api.post(204, "/bindings", "{'source':'amq.topic','exchange':'events'}");
         api.post(400, "/bindings", "{'source':'events'}");
+        api.post(400, "/bindings", "{'source':'events','exchange':'events','arguments':{'size':5}}");
         api.post(400, "/bindings", "{'source':'events','exchange':'events','arguments':{'x-match':'most'}}");
         api.post(400, "/bindings", "{'source':'events','exchange':'events','arguments':{'size':'(integer) 05'}}");
 

@@ -50,11 +50,12 @@ function queueSettings(queue) {
   const { topic, dead_letter_topic, settings } = queue;
   const content = facts({
     Topic: link(topic, ['topics', topic]),
-    'Dead-letter topic': link(dead_letter_topic, ['topics', dead_letter_topic]),
+    'Dead-letter topic':
+      settings.config?.dead_letters === 'discard' ? 'None' : link(dead_letter_topic, ['topics', dead_letter_topic]),
     Order: queue.by_key ? 'By key' : 'None',
     Priorities: queue.priorities ? 'On' : 'Off',
     Lease: duration(settings.lease_ms),
-    'Maximum attempts': settings.max_attempts,
+    'Maximum attempts': settings.config?.attempts === 'unlimited' ? 'Unlimited' : settings.max_attempts,
     'Retry backoff':
       settings.retry_ms?.map(duration).join(', ') ||
       `${duration(settings.retry_first_ms)} to ${duration(settings.retry_max_ms)}`,
