@@ -27,12 +27,20 @@ class AmqpBenchmark {
     private static final int DECLARERS = 10;
     private static final Duration DECLARATION_INTERVAL = Duration.ofMillis(100);
 
+    /** The fixture shortens these, which makes idle partitions busy. */
+    private static final List<String> SHIPPED_INTERVALS = List.of(
+            "storage.cleanup_interval=1m",
+            "storage.disk_check_interval=1s",
+            "raft.snapshot_entries=2000",
+            "raft.log_entries_kept=20000");
+
     private record Round(double publishMs, double declarationsPerSecond) {}
 
     @Test
     void declarations() throws Exception {
         try (ClusterFixture cluster = ClusterFixture.named("amqp-benchmark")
                         .profile(Profile.SHIPPED)
+                        .set(SHIPPED_INTERVALS)
                         .amqp()
                         .build();
                 AmqpClients clients = new AmqpClients(cluster)) {
