@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** A channel's consumers and its unacknowledged messages. Used in the connection's strand. */
 final class Consuming {
 
-    private static final int CONSUMERS_MAX = 1_000;
+    private static final int CONSUMERS_MAX = 2_000;
 
     /** What a consumer without a prefetch count requests at a time. */
     private static final int REQUEST_MAX = 1_000;
