@@ -34,13 +34,18 @@ final class ControllerContact {
                         confirmedNs.accumulateAndGet(requestedNs, (known, next) -> next - known > 0 ? next : known));
     }
 
-    boolean isRecent() {
-        return context.nowNs() - confirmedNs.get() < sessionTimeout.toNanos();
+    /** Whether a new connection can rely on the latest confirmation, which must last until the next one has completed. */
+    boolean isFresh() {
+        return ageNs() < sessionTimeout.toNanos() / 3;
+    }
+
+    private long ageNs() {
+        return context.nowNs() - confirmedNs.get();
     }
 
     /** @throws AmqpException CONNECTION_FORCED, so that the client tries another broker */
     void require() {
-        if (!isRecent() || !context.images().image().isAlive(context.self())) {
+        if (ageNs() >= sessionTimeout.toNanos() || !context.images().image().isAlive(context.self())) {
             throw ReplyCode.CONNECTION_FORCED.because(
                     "broker " + context.self() + " has lost contact with the controller");
         }

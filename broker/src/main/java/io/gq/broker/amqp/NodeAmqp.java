@@ -141,7 +141,7 @@ public final class NodeAmqp implements AmqpService {
                     "AMQP requires feature level " + Feature.AMQP.level() + ". Run gq-admin finalize-upgrade.");
         }
         start();
-        return (shared.contact().isRecent()
+        return (shared.contact().isFresh()
                         ? CompletableFuture.<Void>completedFuture(null)
                         : shared.client()
                                 .retrying(shared.contact()::confirm, failure -> true)) // it may be electing a leader
