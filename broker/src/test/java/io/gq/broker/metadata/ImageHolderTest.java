@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.controller.image.ClusterImage;
+import io.gq.controller.topic.AmqpControl;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.proto.v1.AmqpExchange;
+import io.gq.proto.v1.ChangeAmqp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +47,30 @@ final class ImageHolderTest {
         runAll();
 
         assertThat(heard).containsExactly(0L, 2L);
+    }
+
+    @Test
+    void shouldTellOnlyItsOwnListenersOfAChangeToTheTopologyOfAmqp() {
+        ClusterImage first =
+                ClusterImage.EMPTY.change(0).featureLevel(Feature.AMQP.level()).build();
+        ChangeAmqp declaration = ChangeAmqp.newBuilder()
+                .setDeclareExchange(AmqpExchange.newBuilder().setName("events").setType("topic"))
+                .build();
+        ClusterImage declared = AmqpControl.decide(first, declaration, 0).image();
+        List<Long> heard = new ArrayList<>();
+        List<Long> heardByAmqp = new ArrayList<>();
+        images.onImage(i -> heard.add(i.version()));
+        images.onEveryImage(() -> heardByAmqp.add(images.image().version()));
+        runAll();
+
+        for (ClusterImage next :
+                List.of(first, declared, declared.change(0).clusterId("c").build())) {
+            images.publish(next);
+            runAll();
+        }
+
+        assertThat(heard).containsExactly(0L, 1L, 3L);
+        assertThat(heardByAmqp).containsExactly(1L, 2L, 3L);
     }
 
     @Test

@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.amqp.Binding;
+import io.gq.core.amqp.Exchange;
 import io.gq.core.security.Acl;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.UserDescription;
@@ -36,6 +38,8 @@ final class FakeCluster implements ClusterAccess {
     final Map<String, ScheduleEntry> schedules = new TreeMap<>();
     final Set<Acl> acls = new TreeSet<>();
     final List<UserDescription> users = new ArrayList<>();
+    private final List<Exchange> exchanges = new ArrayList<>();
+    private final List<Binding> bindings = new ArrayList<>();
     final List<String> changes = new ArrayList<>();
 
     /** The error of each call that fails, by its description. */
@@ -58,6 +62,49 @@ final class FakeCluster implements ClusterAccess {
             changes.add(call);
             effect.run();
         });
+    }
+
+    @Override
+    public ExchangeAccess exchanges() {
+        return new ExchangeAccess() {
+            @Override
+            public CompletableFuture<List<Exchange>> list() {
+                return CompletableFuture.completedFuture(List.copyOf(exchanges));
+            }
+
+            @Override
+            public CompletableFuture<List<Binding>> bindings() {
+                return CompletableFuture.completedFuture(List.copyOf(bindings));
+            }
+
+            @Override
+            public CompletableFuture<?> create(Exchange exchange) {
+                exchanges.add(exchange);
+                return record("create exchange " + exchange.name());
+            }
+
+            @Override
+            public CompletableFuture<?> delete(String name) {
+                exchanges.removeIf(exchange -> exchange.name().equals(name));
+                return record("delete exchange " + name);
+            }
+
+            @Override
+            public CompletableFuture<?> bind(Binding binding) {
+                bindings.add(binding);
+                return record("bind " + binding);
+            }
+
+            @Override
+            public CompletableFuture<?> unbind(Binding binding) {
+                bindings.remove(binding);
+                return record("unbind " + binding);
+            }
+
+            private CompletableFuture<?> record(String change) {
+                return CompletableFuture.completedFuture(changes.add(change));
+            }
+        };
     }
 
     @Override
