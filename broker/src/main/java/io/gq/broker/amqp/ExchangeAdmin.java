@@ -17,6 +17,7 @@ import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.service.ExchangeService;
+import io.gq.core.service.Identity;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.AmqpBinding;
 import io.gq.proto.v1.AmqpExchange;
@@ -93,6 +94,9 @@ record ExchangeAdmin(
                     ErrorCode.INVALID_REQUEST, "Exchange '" + name + "' is predeclared, and cannot be deleted.");
         }
         var unused = find(name);
+        if (principal.expects(Identity.Kind.EXCHANGE)) {
+            principal.requireExpected(Identity.ofExchange(name, bindings(principal, false, null, Integer.MAX_VALUE)));
+        }
         return apply(
                 principal,
                 "delete-exchange",

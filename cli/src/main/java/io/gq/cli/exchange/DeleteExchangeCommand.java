@@ -49,7 +49,10 @@ public final class DeleteExchangeCommand extends AdminCommand {
             validateAdmin(dry -> dry.exchanges().delete(name));
             return planned(change(admin));
         }
-        confirmation.require(terminal, () -> change(admin));
+        confirmation.require(terminal, () -> {
+            pins().exchange(name);
+            return change(admin);
+        });
         admin.exchanges().delete(name);
         done(Map.of("deleted", name), "deleted exchange " + name);
         return ExitCodes.OK;

@@ -3,10 +3,12 @@ package io.gq.client.admin;
 import io.gq.client.GqException;
 import io.gq.client.internal.AnyBroker.CallFailed;
 import io.gq.client.internal.ExchangeMessages;
+import io.gq.client.internal.NamedObject;
 import io.gq.core.ErrorCode;
 import io.gq.core.amqp.Binding;
 import io.gq.core.amqp.Exchange;
 import io.gq.core.amqp.TemporaryQueue;
+import io.gq.core.service.Identity;
 import io.gq.proto.v1.DeleteExchangeRequest;
 import io.gq.proto.v1.ExchangesGrpc;
 import io.gq.proto.v1.ListBindingsRequest;
@@ -62,7 +64,7 @@ public final class Exchanges {
      */
     public void delete(String name) {
         remove(
-                ExchangesGrpc.getDeleteMethod(),
+                admin.pinned(ExchangesGrpc.getDeleteMethod(), named(name)),
                 DeleteExchangeRequest.newBuilder().setName(name).build());
     }
 
@@ -118,6 +120,16 @@ public final class Exchanges {
                         queue.getMessages(),
                         queue.getConsumers()))
                 .toList());
+    }
+
+    static NamedObject named(String name) {
+        return new NamedObject(
+                Identity.Kind.EXCHANGE,
+                name,
+                (runtime, timeout) -> Optional.of(Identity.ofExchange(
+                                name,
+                                new Admin(runtime).within(timeout).exchanges().bindings(false))
+                        .id()));
     }
 
     private <Q> void remove(MethodDescriptor<Q, ?> method, Q request) {

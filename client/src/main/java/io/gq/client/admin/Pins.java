@@ -96,6 +96,11 @@ public final class Pins {
         pin(NamedObject.quota(entity));
     }
 
+    /** An exchange counts as another once its bindings have changed, apart from those of exclusive and auto-delete queues. */
+    public void exchange(String name) {
+        pin(Exchanges.named(name));
+    }
+
     /** Removes all pins of this client. */
     public void clear() {
         runtime.identities().unpinAll();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.amqp.Binding;
 import io.gq.core.security.Quota;
 import io.gq.core.security.QuotaEntity;
 import java.net.URLDecoder;
@@ -39,7 +40,8 @@ public record Identity(Kind kind, String name, String id) {
         USER,
         TENANT,
         ISSUER,
-        QUOTA;
+        QUOTA,
+        EXCHANGE;
 
         public Identity of(String name, Object id) {
             return new Identity(this, name, id.toString());
@@ -67,6 +69,15 @@ public record Identity(Kind kind, String name, String id) {
                 quotaName(quota.entity()),
                 hash(quota.limits().entrySet().stream()
                         .map(limit -> limit.getKey() + "=" + Double.doubleToLongBits(limit.getValue()))));
+    }
+
+    /** Clients declare an exchange again and again, so it has no id. It is known by the bindings that its deletion would destroy. */
+    public static Identity ofExchange(String name, List<Binding> bindings) {
+        return Kind.EXCHANGE.of(
+                name,
+                hash(bindings.stream()
+                        .filter(binding -> binding.touches(name, ""))
+                        .map(Binding::toString)));
     }
 
     private static UUID hash(Stream<String> parts) {
@@ -123,6 +134,7 @@ public record Identity(Kind kind, String name, String id) {
             case TENANT -> "Tenant '%s' was deleted and created again";
             case ISSUER -> "Issuer '%s' was created or deleted";
             case QUOTA -> "The limits of the quota '%s' have changed";
+            case EXCHANGE -> "The bindings of exchange '%s' have changed";
         };
         return new BrokerException(
                 ErrorCode.CONFLICT, what.formatted(name) + " since it was looked up, so the request was rejected.");

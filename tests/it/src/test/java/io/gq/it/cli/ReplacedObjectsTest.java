@@ -46,13 +46,13 @@ import picocli.CommandLine;
 class ReplacedObjectsTest {
 
     /** These have tests of their own below. */
-    private static final Pattern TESTED_SEPARATELY =
-            Pattern.compile("gq-admin (abort-transaction|resolve-half-messages|revoke|delete-quota)|gq (jobs )?dead");
+    private static final Pattern TESTED_SEPARATELY = Pattern.compile(
+            "gq-admin (abort-transaction|resolve-half-messages|revoke|delete-quota|delete-exchange)|gq (jobs )?dead");
 
     /** The design notes on commands give the reason for each. */
     private static final Pattern NOT_PINNED = Pattern.compile(
             "gq-admin (finalize-upgrade|drain|undrain|remove-broker|rebalance|recover-partitions|promote|prune-backups|set-replicas"
-                    + "|adopt-store|revoke-token|set-security-mode)|gq (consume|jobs retry)");
+                    + "|adopt-store|delete-binding|revoke-token|set-security-mode)|gq (consume|jobs retry)");
 
     /** @param create sets the object up, and does so again after {@code remove}; NAME stands for a new name */
     record Case(String command, List<String> create, List<String> remove) {
@@ -365,6 +365,15 @@ class ReplacedObjectsTest {
 
         assertThat(revoked.exit()).as(revoked.err()).isZero();
         assertThat(grantedTopics()).containsExactly("later");
+    }
+
+    @Test
+    void shouldDeleteAnExchangeOnlyWithTheBindingsThatWereShown() {
+        run(List.of(QUEUE, "gq-admin create-exchange NAME --type topic"));
+
+        assertSpares(
+                "gq-admin delete-exchange NAME",
+                () -> run(List.of("gq-admin create-binding NAME --queue NAME --key later")));
     }
 
     @Test
