@@ -3,6 +3,7 @@ package io.gq.raft;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -126,9 +128,18 @@ public final class RaftHost implements GroupHost {
         return path -> path.startsWith(log) || path.equals(ends);
     }
 
-    /** The controller has no group to share syncs with, and groups with replicated durability wait for none. */
+    /** The controller's only gain is that it need not sync its recorded end. Groups with replicated durability wait for no sync. */
+    private Features walFeatures() {
+        return switch (node.kind()) {
+            case PARTITIONS -> environment.features();
+            case CONTROLLER -> () -> ends.isEnabled() ? Feature.SYNC_WITNESSES.level() : Feature.LEVEL_FIRST;
+            case REPLICATED -> () -> Feature.LEVEL_FIRST;
+        };
+    }
+
     private WriteAheadLog openWal(IoThreads io) throws IOException {
-        boolean shared = node.kind() == RaftHostKind.PARTITIONS;
+        // On an event loop, the controller's syncs would delay the partitions' writes.
+        Executor writer = node.kind() == RaftHostKind.CONTROLLER ? io.groups() : io::afterRound;
         return WriteAheadLog.open(new WriteAheadLog.Setup(
                 environment.files(),
                 node.directory().resolve(WAL_DIRECTORY),
@@ -136,13 +147,13 @@ public final class RaftHost implements GroupHost {
                 newGroups::payloadDirectory,
                 newGroups,
                 ends,
-                shared ? environment.features() : () -> Feature.LEVEL_FIRST,
+                walFeatures(),
                 config.writeAheadFileBytes(),
                 environment.nanoClock(),
                 environment.scheduler(),
-                io::afterRound,
+                writer,
                 // Other loops keep adding records, so the loop that synced first would never stop doing it.
-                io.lanes() > 1 ? io.groups() : io::afterRound,
+                io.lanes() > 1 ? io.groups() : writer,
                 io.groups(),
                 environment.background()));
     }

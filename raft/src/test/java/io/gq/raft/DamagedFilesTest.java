@@ -53,6 +53,14 @@ final class DamagedFilesTest {
     }
 
     @Test
+    void shouldLoseNothingUnnoticedAfterACrashOfTheController() throws IOException {
+        appendAndVote(TestCluster.patientConfig(), RaftHostKind.CONTROLLER);
+        copy(raft, saved);
+        assertThat(saved.resolve("wal")).isNotEmptyDirectory();
+        damageEachFile();
+    }
+
+    @Test
     void shouldLoseNothingUnnoticedAfterACleanStop() throws IOException {
         appendAndVote(TestCluster.patientConfig());
         replica.host.stop();
@@ -101,7 +109,14 @@ final class DamagedFilesTest {
     }
 
     private void appendAndVote(RaftConfig config) throws IOException {
+        appendAndVote(config, RaftHostKind.PARTITIONS);
+    }
+
+    private void appendAndVote(RaftConfig config, RaftHostKind kind) throws IOException {
         replica = new LoneReplica(directory.resolve("cluster"), config);
+        if (kind != replica.host.kind) {
+            replica.restartAs(kind);
+        }
         replica.host.storedLevel = Feature.LEVEL_KNOWN;
         raft = replica.host.home.resolve("raft");
         saved = directory.resolve("saved");

@@ -40,6 +40,13 @@ public final class LoneReplica implements AutoCloseable {
         host.open(group, founders());
     }
 
+    void restartAs(RaftHostKind kind) throws IOException {
+        host.stop();
+        host.kind = kind;
+        host.start();
+        host.open(group, List.of());
+    }
+
     List<PeerId> founders() {
         return List.of(host.self, SECOND, THIRD);
     }

@@ -261,6 +261,7 @@ public final class TestCluster implements AutoCloseable {
         public volatile int featureLevel = Feature.LEVEL_KNOWN;
 
         int storedLevel = Feature.LEVEL_FIRST;
+        RaftHostKind kind = RaftHostKind.PARTITIONS;
 
         Host(int id, String incarnation) {
             this.id = id;
@@ -271,7 +272,7 @@ public final class TestCluster implements AutoCloseable {
         void start() throws IOException {
             raft = RaftHost.start(
                     new RaftNode(
-                            RaftHostKind.PARTITIONS,
+                            kind,
                             self,
                             home.resolve("raft"),
                             home.resolve("machines"),
@@ -282,7 +283,7 @@ public final class TestCluster implements AutoCloseable {
                     config,
                     environment(),
                     io);
-            addresses.put(RaftHostKind.PARTITIONS, self.node(), "127.0.0.1", raft.port());
+            addresses.put(kind, self.node(), "127.0.0.1", raft.port());
         }
 
         RaftEnvironment environment() {

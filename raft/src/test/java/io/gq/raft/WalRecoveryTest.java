@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real group, whose disk is put into the state that a power loss leaves: the write-ahead log, but nothing unsynced. */
@@ -71,7 +72,47 @@ final class WalRecoveryTest {
     }
 
     @Test
-    void shouldRecoverAcknowledgedEntriesAndTheVote() throws Exception {
+    void shouldStoreAnEntryOfTheControllerWithOneSync() throws Exception {
+        SyncCount files = new SyncCount(DISK, path -> true);
+        replica.host.files = files;
+        replica.restartAs(RaftHostKind.CONTROLLER);
+        FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);
+        replica.append(leader.append(null, 0, "a"));
+        int before = files.forces();
+
+        for (int index = 1; index <= 20; index++) {
+            replica.append(leader.append(TermIndex.valueOf(1, index - 1), index, "b"));
+        }
+
+        assertThat(files.forces() - before).isBetween(20, 23);
+    }
+
+    /** Earlier versions must be able to open the directory, and their tools do not expect such a log. */
+    @Test
+    void shouldGiveTheControllerNoLogBeforeTheUpgradeIsFinalized() throws Exception {
+        replica.host.stop();
+        Directories.delete(DISK, raft);
+        replica.host.featureLevel = Feature.SYNC_WITNESSES.level() - 1;
+        replica.host.kind = RaftHostKind.CONTROLLER;
+        replica.host.start();
+        replica.host.open(replica.group, replica.founders());
+        FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);
+        replica.append(leader.append(null, 0, "a"));
+        replica.append(leader.append(TermIndex.valueOf(1, 0), 1, "b"));
+        assertThat(raft.resolve("wal")).doesNotExist();
+
+        replica.host.featureLevel = Feature.LEVEL_KNOWN;
+        replica.append(leader.append(TermIndex.valueOf(1, 1), 2, "c"));
+
+        assertThat(raft.resolve("wal")).isNotEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PARTITIONS", "CONTROLLER"})
+    void shouldRecoverAcknowledgedEntriesAndTheVote(RaftHostKind kind) throws Exception {
+        if (kind != replica.host.kind) {
+            replica.restartAs(kind);
+        }
         appendVoteAndLosePower();
         assertThat(verifyWal()).isGreaterThanOrEqualTo(3);
 

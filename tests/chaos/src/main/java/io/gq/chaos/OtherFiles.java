@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 /** Damages the kinds of files that have no cells of their own. The patterns match paths within the data directory. */
 final class OtherFiles {
     /** The broker rebuilds the replicas that depend on these. */
-    static final Pattern REPAIRED = Pattern.compile("partitions/.*(?<!\\.log)|controller/machine/.*"
-            + "|(controller/)?raft(_replicated)?/(registry/.*|synced-ends)|gq\\.(?!meta|lock).*");
+    static final Pattern REPAIRED = Pattern.compile(
+            "partitions/.*(?<!\\.log)|controller/machine/.*"
+                    + "|(controller/)?raft(_replicated)?/(registry/.*|synced-ends)|controller/raft/wal/.*|gq\\.(?!meta|lock).*");
 
     /** All replicas depend on these. */
     static final Pattern SHARED = Pattern.compile("state/(CURRENT|MANIFEST-.*|.*\\.sst)|gq\\.meta");
