@@ -38,11 +38,15 @@ final class AmqpChannel {
     private final Publishing publishing;
     private final Consuming consuming;
     private final Declarations declarations;
+    private final Runnable endBatchSoon;
     private final Deque<Command> backlog = new ArrayDeque<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     private @Nullable Transaction transaction;
     private boolean busy;
+
+    /** Whether the quota has admitted the publishes that run now. */
+    private boolean inBatch;
 
     /** No further command is accepted, and the channel is released once its backlog has run. */
     private boolean finishing;
@@ -66,6 +70,7 @@ final class AmqpChannel {
         this.publishing =
                 new Publishing(context, number, unfinished, consuming::replyAddress, cause -> fail(cause, null));
         this.declarations = new Declarations(context.host());
+        this.endBatchSoon = context.strand().coalescing(() -> inBatch = false);
     }
 
     /** @throws AmqpException with a code that closes the connection */
@@ -135,7 +140,11 @@ final class AmqpChannel {
 
     private void run() {
         while (!busy && !backlog.isEmpty() && !context.writer().isFull()) {
-            start(backlog.remove());
+            if (!inBatch && backlog.element().method() instanceof AMQImpl.Basic.Publish) {
+                admitBatch();
+            } else {
+                start(backlog.remove());
+            }
         }
         if (finishing && !busy && backlog.isEmpty() && !releasing) {
             releasing = true;
@@ -147,6 +156,26 @@ final class AmqpChannel {
                             consuming.close().thenComposeAsync(done -> unfinished.none(), context.strand()),
                             (done, failure) -> released.complete(null));
         }
+    }
+
+    /** The publishes that arrive together, or during the delay, count as one request, like a batch of another protocol. */
+    private void admitBatch() {
+        Delay delay = context.limiter(QuotaKey.REQUEST_RATE).reserve(1);
+        if (delay.remainingNanos() == 0) {
+            startBatch();
+            return;
+        }
+        busy = true;
+        context.strand().whenDone(context.after(delay), (done, failure) -> {
+            busy = false;
+            startBatch();
+            run();
+        });
+    }
+
+    private void startBatch() {
+        inBatch = true;
+        endBatchSoon.run();
     }
 
     private void start(Command command) {

@@ -277,7 +277,11 @@ public final class AmqpConnection {
 
     private void open(String virtualHost) {
         RateLimiter connections = limiter(QuotaKey.CONNECTION_CREATION_RATE);
-        connections.check(Duration.ZERO);
+        try {
+            connections.check(Duration.ZERO);
+        } catch (BrokerException e) {
+            throw ReplyCode.NOT_ALLOWED.because(String.valueOf(e.getMessage()));
+        }
         connections.charge(1);
         state = State.OPENING;
         strand.whenDone(

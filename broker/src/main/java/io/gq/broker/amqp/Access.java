@@ -15,16 +15,36 @@ record Access(Authorizer authorizer, AuditSink audit, Supplier<Principal> caller
         return caller.get();
     }
 
+    /** As {@link QueueRef#owner}. */
+    String owner() {
+        return principal().isAnonymous() ? "" : principal().toString();
+    }
+
     void check(Operation operation, String topic) {
         authorizer.check(principal(), operation, Resource.topic(topic));
     }
 
     void check(Operation operation, QueueRef queue) {
         if (!isExempt(queue)) {
+            conceal(operation, queue);
             check(operation, queue.topic());
             if (operation != Operation.WRITE) {
                 authorizer.check(principal(), operation, Resource.group(queue.name()));
             }
+        }
+    }
+
+    /** Denies a caller who may not describe the queue as if it did not exist. */
+    void conceal(Operation operation, QueueRef queue) {
+        if (!isExempt(queue)) {
+            conceal(operation, queue.topic(), queue.name());
+        }
+    }
+
+    /** If the caller may not describe the topic, checks the operation on the name that the caller gave. */
+    void conceal(Operation operation, String topic, String given) {
+        if (!authorizer.allows(principal(), Operation.DESCRIBE, Resource.topic(topic))) {
+            check(operation, given);
         }
     }
 
@@ -41,6 +61,7 @@ record Access(Authorizer authorizer, AuditSink audit, Supplier<Principal> caller
 
     /** For a queue that does not exist yet. */
     void checkCreate(String queue, boolean topicExists) {
+        conceal(Operation.CREATE, queue, queue);
         check(topicExists ? Operation.READ : Operation.CREATE, queue);
         authorizer.check(principal(), Operation.READ, Resource.group(queue));
     }

@@ -189,6 +189,12 @@ final class ClientSession implements VirtualHost {
                 access.check(Operation.WRITE, target);
                 QueueDeclarations.checkServed(target);
             }
+            if (targets.size() < message.routingKeys().size()) {
+                message.routingKeys().stream()
+                        .filter(key -> !key.isEmpty()
+                                && context.queue(names.qualify(key)).isEmpty())
+                        .forEach(key -> queues.checkMissing(key, Operation.WRITE));
+            }
         }
         return new Route(targets, Publisher.delayMs(exchange, message));
     }
@@ -208,7 +214,7 @@ final class ClientSession implements VirtualHost {
     public CompletableFuture<Subscription> consume(String name, boolean exclusive, Subscription.Receiver receiver) {
         QueueRef queue = name.equals(VirtualHost.REPLY_TO)
                 ? shared.host()
-                        .host(new QueueRef.Replies(context.self(), context.newId()))
+                        .host(new QueueRef.Replies(context.self(), context.newId(), access.owner()))
                         .queue()
                 : queues.require(name, Operation.READ);
         AmqpRequest.Subscribe subscribe = AmqpRequest.Subscribe.newBuilder()

@@ -64,6 +64,7 @@ final class Exchanges {
                 access.check(Operation.WRITE, wanted.getAlternate());
             }
         } else {
+            access.conceal(Operation.CREATE, wanted.getName(), wanted.getName());
             requireEquivalent(declared.name(), wanted, require(declared.name(), Operation.DESCRIBE));
             return changes.awaitEverywhere();
         }

@@ -68,10 +68,17 @@ final class QueueDeclarations {
         if (found.isPresent()) {
             access.check(operation, found.get());
             checkUsable(name, found.get());
-        } else if (!name.startsWith(GENERATED)) {
-            access.check(operation, names.qualify(name));
+        } else {
+            checkMissing(name, operation);
         }
         return found;
+    }
+
+    /** A name that the broker has chosen cannot be guessed, and no ACL names it. */
+    void checkMissing(String name, Operation operation) {
+        if (!name.startsWith(GENERATED) && !name.startsWith(VirtualHost.REPLY_TO)) {
+            access.check(operation, names.qualify(name));
+        }
     }
 
     AmqpException missing(String name) {
@@ -145,6 +152,9 @@ final class QueueDeclarations {
     private CompletableFuture<VirtualHost.QueueStatus> declare(
             String name, VirtualHost.Queue declared, QueueRules rules, int attemptsLeft) {
         QueueRef present = context.queue(names.qualify(name)).orElse(null);
+        if (present != null) {
+            access.conceal(Operation.CREATE, present);
+        }
         CompletableFuture<?> settled;
         if (present == null) {
             settled = create(name, declared, rules);
@@ -203,10 +213,7 @@ final class QueueDeclarations {
                         .setConnection(declared.exclusive() ? connection : 0)
                         .setAutoDelete(declared.autoDelete())
                         .setUser(exempt ? access.principal().toString() : "")
-                        .setOwner(
-                                access.principal().isAnonymous()
-                                        ? ""
-                                        : access.principal().toString())
+                        .setOwner(access.owner())
                         .putAllConfig(rules.config())));
     }
 
@@ -215,9 +222,10 @@ final class QueueDeclarations {
         String exchange = rules.deadLetterExchange();
         String key = rules.deadLetterKey();
         if (exchange != null && exchange.isEmpty() && key != null) {
-            access.check(
-                    Operation.WRITE,
-                    context.queue(names.qualify(key)).map(QueueRef::topic).orElse(names.qualify(key)));
+            String target = names.qualify(key);
+            String topic = context.queue(target).map(QueueRef::topic).orElse(target);
+            access.conceal(Operation.WRITE, topic, target);
+            access.check(Operation.WRITE, topic);
         } else if (exchange != null) {
             access.check(Operation.WRITE, names.qualify(exchange.isEmpty() ? "amq.default" : exchange));
         }

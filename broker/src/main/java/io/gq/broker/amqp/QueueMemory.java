@@ -17,7 +17,7 @@ final class QueueMemory {
     }
 
     synchronized boolean tryCharge(QueueRef queue, long bytes) {
-        String owner = ownerOf(queue);
+        String owner = queue.owner();
         if (used + bytes > BYTES_MAX
                 || (!owner.isEmpty() && byOwner.getOrDefault(owner, 0L) + bytes > OWNER_BYTES_MAX)) {
             return false;
@@ -27,16 +27,12 @@ final class QueueMemory {
     }
 
     synchronized void release(QueueRef queue, long bytes) {
-        change(ownerOf(queue), -bytes);
+        change(queue.owner(), -bytes);
     }
 
     private void change(String owner, long bytes) {
         used += bytes;
         byOwner.merge(owner, bytes, Long::sum);
         byOwner.remove(owner, 0L);
-    }
-
-    private static String ownerOf(QueueRef queue) {
-        return queue instanceof QueueRef.InMemory memory ? memory.stored().getOwner() : "";
     }
 }

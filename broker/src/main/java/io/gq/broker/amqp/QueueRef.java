@@ -21,6 +21,11 @@ sealed interface QueueRef {
 
     QueueRules rules();
 
+    /** The user towards whose share of the broker's memory its messages count; empty for none. */
+    default String owner() {
+        return "";
+    }
+
     /** The topic whose ACLs apply to its messages. */
     default String topic() {
         return name();
@@ -74,10 +79,19 @@ sealed interface QueueRef {
         public QueueRules rules() {
             return new QueueRules(stored.getConfigMap());
         }
+
+        @Override
+        public String owner() {
+            return stored.getOwner();
+        }
     }
 
-    /** The address of a consumer of direct replies. It names its broker and a secret, so the metadata need not know it. */
-    record Replies(NodeId node, long id) implements QueueRef {
+    /**
+     * The address of a consumer of direct replies. It names its broker and a secret, so the metadata need not know it.
+     *
+     * @param owner known only to that broker
+     */
+    record Replies(NodeId node, long id, String owner) implements QueueRef {
 
         private static final Pattern ADDRESS =
                 Pattern.compile(Pattern.quote(VirtualHost.REPLY_TO) + "\\.([1-9]\\d{0,8})\\.(\\p{XDigit}{16})");
@@ -87,7 +101,8 @@ sealed interface QueueRef {
             return parts != null && parts.matches()
                     ? Optional.of(new Replies(
                             new NodeId(Integer.parseInt(parts.group(1))),
-                            HexFormat.fromHexDigitsToLong(parts.group(2))))
+                            HexFormat.fromHexDigitsToLong(parts.group(2)),
+                            ""))
                     : Optional.empty();
         }
 

@@ -346,4 +346,90 @@ class AmqpSecurityTest {
                                 .out())
                         .contains("create-binding", "delete-binding", "purge-queue"));
     }
+
+    @Test
+    void shouldDenyAStrangerInTheSameWayWhetherOrNotAnObjectExists() throws Exception {
+        secure.createUser("spy", all("spy", "own"));
+        Channel spy = channel("spy");
+        List<AmqpClients.ChannelCall> calls = new ArrayList<>(List.of(
+                other -> other.exchangeDeclare("hidden-exchange", "fanout"),
+                other -> other.exchangeDeclare("hidden-exchange", "topic")));
+        for (String queue : List.of("hidden", "hidden-memory", "hidden-native", "hidden-topic")) {
+            calls.addAll(List.of(
+                    other -> other.queueDeclare(queue, true, false, false, null),
+                    other -> other.queueDeclare(queue, false, true, false, null),
+                    other -> other.queueDeclarePassive(queue),
+                    other -> other.basicGet(queue, true),
+                    other -> other.queueDelete(queue),
+                    other -> publish(other, "", queue, "m"),
+                    other -> other.queueDeclare(
+                            "",
+                            false,
+                            true,
+                            false,
+                            Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", queue))));
+        }
+        List<String> before = new ArrayList<>();
+        for (AmqpClients.ChannelCall call : calls) {
+            before.add(failureOf(spy, call));
+        }
+
+        Channel admin = channel(SecureCluster.ADMIN);
+        admin.exchangeDeclare("hidden-exchange", "fanout");
+        admin.queueDeclare("hidden", true, false, false, null);
+        admin.queueDeclare("hidden-memory", false, true, false, null);
+        for (String line : List.of(
+                "create-topic hidden-topic --partitions 1", "create-queue hidden-native --topic hidden-topic")) {
+            assertThat(secure.run(Tool.GQ_ADMIN, SecureCluster.ADMIN, line.split(" ", -1))
+                            .exit())
+                    .isZero();
+        }
+        secure.awaitPropagation();
+
+        assertThat(before).allMatch(failure -> failure.startsWith("403"));
+        for (int i = 0; i < calls.size(); i++) {
+            assertThat(failureOf(spy, calls.get(i))).as("call %d", i).isEqualTo(before.get(i));
+        }
+    }
+
+    @Test
+    void shouldCountEachBatchOfPublishesAsARequest() throws Exception {
+        secure.createUser("chatty", all("chatty", "chatty"));
+        Channel channel = channel("chatty");
+        channel.queueDeclare("chatty", true, false, false, null);
+        channel.confirmSelect();
+        secure.admin().security().alterQuota(QuotaEntity.ofUser("chatty"), Map.of("request_rate", 2.0), Set.of());
+        secure.awaitPropagation();
+
+        long startNs = System.nanoTime();
+        for (int i = 0; i < 8; i++) {
+            channel.basicPublish("", "chatty", null, new byte[1]);
+            channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isGreaterThan(Duration.ofSeconds(2));
+
+        // As single requests, these would take eight minutes.
+        for (int i = 0; i < 1_000; i++) {
+            channel.basicPublish("", "chatty", null, new byte[1]);
+        }
+        channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+    }
+
+    @Test
+    void shouldRejectConnectionsAboveAUsersRateAsNotAllowed() {
+        secure.createUser("restless", all("restless", "restless"));
+        secure.admin()
+                .security()
+                .alterQuota(QuotaEntity.ofUser("restless"), Map.of("connection_creation_rate", 0.01), Set.of());
+        secure.awaitPropagation();
+
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 5; i++) {
+                        var unused = channel("restless");
+                    }
+                })
+                .rootCause()
+                .hasMessageContaining("530")
+                .hasMessageContaining("connection_creation_rate");
+    }
 }
