@@ -21,6 +21,7 @@ import io.gq.cli.exchange.CreateBindingCommand;
 import io.gq.cli.exchange.CreateExchangeCommand;
 import io.gq.cli.exchange.DeleteBindingCommand;
 import io.gq.cli.exchange.DeleteExchangeCommand;
+import io.gq.cli.exchange.DeleteTemporaryQueueCommand;
 import io.gq.cli.exchange.ListBindingsCommand;
 import io.gq.cli.exchange.ListExchangesCommand;
 import io.gq.cli.exchange.ListTemporaryQueuesCommand;
@@ -153,6 +154,7 @@ public final class GqAdmin {
                 .add(ListBindingsCommand.class)
                 .add(DeleteBindingCommand.class)
                 .add(ListTemporaryQueuesCommand.class)
+                .add(DeleteTemporaryQueueCommand.class)
                 .add(DescribeClusterCommand.class)
                 .add(ListBrokersCommand.class)
                 .add(ListConnectionsCommand.class)

@@ -721,6 +721,19 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/TemporaryQueuePage"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /temporary-queues/{queue}:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    delete:
+      operationId: deleteTemporaryQueue
+      tags: [Exchanges]
+      summary: Delete an exclusive or auto-delete queue
+      description: Also deletes its messages and bindings, and cancels its consumers.
+      parameters:
+        - $ref: "#/components/parameters/expected_id"
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
   /routes:
     get:
       operationId: listRoutes
@@ -2625,9 +2638,10 @@ components:
         total: {type: integer, format: int64}
     TemporaryQueue:
       type: object
-      required: [name, broker, exclusive, auto_delete]
+      required: [name, id, broker, exclusive, auto_delete]
       properties:
         name: {type: string}
+        id: {type: string, description: Distinguishes it from other queues that had its name.}
         broker: {type: integer, description: It has the messages in its memory.}
         exclusive: {type: boolean}
         auto_delete: {type: boolean}

@@ -25,6 +25,7 @@ import io.gq.proto.v1.AmqpMemoryQueue;
 import io.gq.proto.v1.AmqpResponse;
 import io.gq.proto.v1.ChangeAmqp;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -207,6 +208,7 @@ record ExchangeAdmin(
         return counts.apply(new QueueRef.InMemory(queue))
                 .handle((counted, failure) -> new TemporaryQueue(
                         queue.getName(),
+                        idOf(queue),
                         queue.getNodeId(),
                         queue.getConnection() != 0,
                         queue.getAutoDelete(),
@@ -214,15 +216,39 @@ record ExchangeAdmin(
                         failure == null ? counted.getConsumers() : -1));
     }
 
+    private static String idOf(AmqpMemoryQueue queue) {
+        return HexFormat.of().toHexDigits(queue.getId());
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteTemporaryQueue(Principal principal, String name) {
+        authorizer.check(principal, Operation.ALTER, Resource.CLUSTER);
+        AmqpMemoryQueue queue = images.current()
+                .amqp()
+                .queue(name)
+                .orElseThrow(() ->
+                        new BrokerException(ErrorCode.UNKNOWN_QUEUE, "Temporary queue '" + name + "' does not exist."));
+        principal.requireExpected(Identity.Kind.QUEUE.of(name, idOf(queue)));
+        return apply(
+                principal,
+                "delete-temporary-queue",
+                name,
+                "",
+                ChangeAmqp.newBuilder()
+                        .setDeleteQueue(ChangeAmqp.DeleteQueue.newBuilder()
+                                .setName(name)
+                                .setId(queue.getId())));
+    }
+
     private CompletableFuture<Void> apply(
-            Principal principal, String operation, String exchange, String detail, ChangeAmqp.Builder change) {
+            Principal principal, String operation, String name, String detail, ChangeAmqp.Builder change) {
         Proposal proposal = proposals.changeAmqp(images.current(), change.build());
         audit.record(new AuditEvent(
                 AuditEvent.Kind.ADMIN,
                 AuditEvent.Outcome.SUCCESS,
                 principal,
                 operation,
-                Resource.topic(exchange).toString(),
+                Resource.topic(name).toString(),
                 detail));
         return changes.propose(proposal).thenCompose(image -> everywhere.get());
     }

@@ -7,6 +7,7 @@ import io.gq.proto.v1.AmqpBinding;
 import io.gq.proto.v1.AmqpExchange;
 import io.gq.proto.v1.ChangeExchangesResponse;
 import io.gq.proto.v1.DeleteExchangeRequest;
+import io.gq.proto.v1.DeleteTemporaryQueueRequest;
 import io.gq.proto.v1.ExchangesGrpc;
 import io.gq.proto.v1.ListBindingsRequest;
 import io.gq.proto.v1.ListBindingsResponse;
@@ -92,6 +93,7 @@ final class ExchangesEndpoint extends ExchangesGrpc.ExchangesImplBase {
             ListTemporaryQueuesResponse.Builder response = ListTemporaryQueuesResponse.newBuilder();
             queues.forEach(queue -> response.addQueuesBuilder()
                     .setName(queue.name())
+                    .setId(queue.id())
                     .setNodeId(queue.broker())
                     .setExclusive(queue.exclusive())
                     .setAutoDelete(queue.autoDelete())
@@ -99,5 +101,10 @@ final class ExchangesEndpoint extends ExchangesGrpc.ExchangesImplBase {
                     .setConsumers(queue.consumers()));
             return response.build();
         });
+    }
+
+    @Override
+    public void deleteTemporaryQueue(DeleteTemporaryQueueRequest request, StreamObserver<ChangeExchangesResponse> out) {
+        change(out, caller -> service.deleteTemporaryQueue(caller, request.getName()));
     }
 }

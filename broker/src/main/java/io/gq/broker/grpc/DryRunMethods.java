@@ -32,7 +32,7 @@ public final class DryRunMethods {
             Map.entry("Transactions", "Abort AbortInPartition"),
             Map.entry("Queues", "Create Alter Delete Purge Settle Signal Redrive Discard"),
             Map.entry("Routes", "Create Alter SetPaused Delete"),
-            Map.entry("Exchanges", "Create Delete Bind Unbind"),
+            Map.entry("Exchanges", "Create Delete Bind Unbind DeleteTemporaryQueue"),
             Map.entry("Schedules", "Put Control Delete Cancel CancelByKey DeliverNow"),
             Map.entry("HalfMessages", "Commit Rollback Recheck"),
             Map.entry("Moves", "Reassign MoveReplica SetReplicaCount Cancel"),

@@ -88,6 +88,7 @@ public final class MethodTable {
             "gq.v1.Exchanges/Unbind",
             "gq.v1.Exchanges/ListBindings",
             "gq.v1.Exchanges/ListTemporaryQueues",
+            "gq.v1.Exchanges/DeleteTemporaryQueue",
             "gq.v1.Backups/Begin",
             "gq.v1.Backups/Pause",
             "gq.v1.Backups/CaptureOffsets",

@@ -10,6 +10,7 @@ import io.gq.core.amqp.Exchange;
 import io.gq.core.amqp.TemporaryQueue;
 import io.gq.core.service.Identity;
 import io.gq.proto.v1.DeleteExchangeRequest;
+import io.gq.proto.v1.DeleteTemporaryQueueRequest;
 import io.gq.proto.v1.ExchangesGrpc;
 import io.gq.proto.v1.ListBindingsRequest;
 import io.gq.proto.v1.ListExchangesRequest;
@@ -114,12 +115,37 @@ public final class Exchanges {
                 .stream()
                 .map(queue -> new TemporaryQueue(
                         queue.getName(),
+                        queue.getId(),
                         queue.getNodeId(),
                         queue.getExclusive(),
                         queue.getAutoDelete(),
                         queue.getMessages(),
                         queue.getConsumers()))
                 .toList());
+    }
+
+    /**
+     * Deletes an exclusive or auto-delete queue with its messages and bindings, and cancels its consumers. Needs Alter on the cluster.
+     *
+     * @throws GqException UNKNOWN_QUEUE
+     */
+    public void deleteTemporaryQueue(String name) {
+        admin.delete(
+                ExchangesGrpc.getDeleteTemporaryQueueMethod(),
+                DeleteTemporaryQueueRequest.newBuilder().setName(name).build(),
+                temporaryQueue(name),
+                ErrorCode.UNKNOWN_QUEUE);
+    }
+
+    static NamedObject temporaryQueue(String name) {
+        return new NamedObject(
+                Identity.Kind.QUEUE,
+                name,
+                (runtime, timeout) -> new Admin(runtime)
+                        .within(timeout).exchanges().temporaryQueues().stream()
+                                .filter(queue -> queue.name().equals(name))
+                                .map(TemporaryQueue::id)
+                                .findAny());
     }
 
     static NamedObject named(String name) {

@@ -101,6 +101,11 @@ public final class Pins {
         pin(Exchanges.named(name));
     }
 
+    /** Pins an exclusive or auto-delete queue of an AMQP client. */
+    public void temporaryQueue(String name) {
+        pin(Exchanges.temporaryQueue(name));
+    }
+
     /** Removes all pins of this client. */
     public void clear() {
         runtime.identities().unpinAll();

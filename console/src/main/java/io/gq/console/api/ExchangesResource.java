@@ -10,6 +10,7 @@ import io.gq.core.amqp.Binding;
 import io.gq.core.amqp.Exchange;
 import io.gq.core.amqp.TemporaryQueue;
 import io.gq.core.service.ExchangeService;
+import io.gq.core.service.Identity;
 import io.gq.gateway.cluster.Cluster;
 import io.gq.gateway.cluster.Texts;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Manages AMQP's exchanges and bindings, and lists its temporary queues. */
+/** Manages AMQP's exchanges, bindings and temporary queues. */
 record ExchangesResource(Cluster cluster) {
 
     private record ExchangeView(
@@ -89,6 +90,7 @@ record ExchangesResource(Cluster cluster) {
 
     private record QueueView(
             String name,
+            String id,
             int broker,
             boolean exclusive,
             boolean autoDelete,
@@ -99,6 +101,7 @@ record ExchangesResource(Cluster cluster) {
             boolean counted = queue.consumers() >= 0;
             return new QueueView(
                     queue.name(),
+                    queue.id(),
                     queue.broker(),
                     queue.exclusive(),
                     queue.autoDelete(),
@@ -136,6 +139,13 @@ record ExchangesResource(Cluster cluster) {
                                 request.principal(),
                                 request.body(BindingView.class).binding()));
         routes.get("/temporary-queues", this::temporaryQueues, "limit", "after");
+        routes.change(
+                "DELETE",
+                "/temporary-queues/{queue}",
+                request -> service()
+                        .deleteTemporaryQueue(
+                                request.expecting(Identity.Kind.QUEUE, request.path("queue")), request.path("queue")),
+                Request.EXPECTED_ID);
     }
 
     private ExchangeService service() {

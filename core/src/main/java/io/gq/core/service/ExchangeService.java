@@ -41,4 +41,7 @@ public interface ExchangeService {
 
     /** Returns the exclusive and auto-delete queues that follow a name. Needs Describe on the cluster. */
     CompletableFuture<List<TemporaryQueue>> temporaryQueues(Principal principal, String after, int max);
+
+    /** Also deletes its messages and bindings, and cancels its consumers. Needs Alter on the cluster. A retry fails with UNKNOWN_QUEUE. */
+    CompletableFuture<Void> deleteTemporaryQueue(Principal principal, String name);
 }

@@ -6,6 +6,7 @@ import static io.gq.it.amqp.AmqpClients.drain;
 import static io.gq.it.amqp.AmqpClients.publish;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.AMQP;
@@ -270,5 +271,33 @@ class AmqpOperatorTest {
                     .as(text)
                     .isEqualTo(2);
         }
+    }
+
+    @Test
+    void shouldDeleteATemporaryQueueButNotItsSuccessor() throws Exception {
+        Channel channel = clients.channel(2);
+        channel.queueDeclare("inbox", false, true, false, null);
+        Tool.Run replaced = Tool.GQ_ADMIN.confirmingAfter(
+                () -> assertThatCode(() -> {
+                            channel.queueDelete("inbox");
+                            channel.queueDeclare("inbox", false, true, false, null);
+                        })
+                        .doesNotThrowAnyException(),
+                "delete-temporary-queue",
+                "inbox",
+                "--bootstrap",
+                cluster.bootstrap());
+        assertThat(replaced.err()).contains("CONFLICT");
+        channel.queueBind("inbox", "amq.topic", "#");
+        publish(channel, "", "inbox", "one", "two");
+        assertThat(ok(cluster, "delete-temporary-queue", "inbox", "--dry-run")).contains("2 messages");
+        AmqpClients.Inbox inbox = consume(channel, "inbox", true);
+
+        assertThat(ok(cluster, "delete-temporary-queue", "inbox", "--yes", "-o", "json"))
+                .containsPattern("\"deleted\" *: *\"inbox\"");
+
+        assertThat(inbox.cancelled()).succeedsWithin(PATIENCE);
+        assertThat(ok(cluster, "list-temporary-queues") + ok(cluster, "list-bindings"))
+                .doesNotContain("inbox");
     }
 }

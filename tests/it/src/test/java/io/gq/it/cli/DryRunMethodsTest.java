@@ -133,6 +133,7 @@ class DryRunMethodsTest {
             Exchanges/Delete PASSED name: "events"
             Exchanges/Bind PASSED source: "events" destination: "amq.direct"
             Exchanges/Unbind PASSED source: "events" destination: "amq.fanout"
+            Exchanges/DeleteTemporaryQueue UNKNOWN_QUEUE name: "none"
             Schedules/Put PASSED topic: "logs" name: "fresh" batch: "$RECURRING"
             Schedules/Control PASSED topic: "logs" name: "nightly" control: SCHEDULE_CONTROL_PAUSE
             Schedules/Control PASSED topic: "logs" name: "nightly" control: SCHEDULE_CONTROL_FIRE

@@ -109,6 +109,7 @@ class DryRunTest {
             0 gq-admin delete-exchange events
             3 gq-admin delete-exchange events
             1 gq-admin delete-exchange amq.topic
+            3 gq-admin delete-temporary-queue none
             0 gq-admin import-rabbitmq <<< {"queues": [{"name": "imported"}]}
             0 gq-admin purge-queue fresh
             0 gq schedule create logs v --name nightly --every 30d
@@ -189,6 +190,7 @@ class DryRunTest {
             gq-admin delete-route copy
             gq-admin create-exchange events
             gq-admin delete-exchange events
+            gq-admin delete-temporary-queue inbox
             gq-admin create-binding amq.topic --exchange amq.fanout
             gq-admin delete-binding amq.topic --exchange amq.fanout
             gq-admin abort-transaction --topic logs --partition 0 --producer-id 7

@@ -45,9 +45,10 @@ import picocli.CommandLine;
 @Tag("node")
 class ReplacedObjectsTest {
 
-    /** These have tests of their own below. */
-    private static final Pattern TESTED_SEPARATELY = Pattern.compile(
-            "gq-admin (abort-transaction|resolve-half-messages|revoke|delete-quota|delete-exchange)|gq (jobs )?dead");
+    /** These have tests of their own, below or in {@code AmqpOperatorTest}. */
+    private static final Pattern TESTED_SEPARATELY =
+            Pattern.compile("gq-admin (abort-transaction|resolve-half-messages|revoke|delete-quota|delete-exchange"
+                    + "|delete-temporary-queue)|gq (jobs )?dead");
 
     /** The design notes on commands give the reason for each. */
     private static final Pattern NOT_PINNED = Pattern.compile(

@@ -39,6 +39,7 @@ class RestExchangesTest {
                 .isEqualTo("events");
         assertThat(api.get("/definitions").get("bindings")).hasSize(2);
         assertThat(api.get("/temporary-queues").get("items")).isEmpty();
+        api.send(404, "DELETE", "/temporary-queues/none", "");
 
         api.post(204, "/bindings/delete", binding);
         api.post(404, "/bindings/delete", binding);

@@ -101,3 +101,17 @@ export function deleteBinding(binding) {
     },
   });
 }
+
+/** @param {Api['TemporaryQueue']} queue */
+export const deleteTemporaryQueue = ({ name, id }) =>
+  openAction({
+    title: `Delete temporary queue ${name}`,
+    about: 'Its messages and bindings are deleted too, and its consumers are cancelled. A client may declare it again.',
+    destructive: true,
+    confirm: name,
+    command: () => cli('gq-admin delete-temporary-queue', [name]),
+    async run() {
+      await api('delete', '/temporary-queues/{queue}', { queue: name, expected_id: id });
+      return `Deleted temporary queue ${name}.`;
+    },
+  });

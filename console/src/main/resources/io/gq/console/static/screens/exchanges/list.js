@@ -9,7 +9,14 @@ import { empty } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
 import { component } from '../../vendor/vendor.js';
 import { denied } from '../security/denied.js';
-import { argumentLines, createBinding, createExchange, deleteBinding, deleteExchange } from './actions.js';
+import {
+  argumentLines,
+  createBinding,
+  createExchange,
+  deleteBinding,
+  deleteExchange,
+  deleteTemporaryQueue,
+} from './actions.js';
 
 /** @param {string} exchange */
 const bindingsLink = (exchange) => link(exchange, ['exchanges'], { tab: 'bindings', exchange });
@@ -81,6 +88,7 @@ const TemporaryQueues = component(() => {
           ['Broker', ({ broker }) => String(broker), 'number'],
           ['Messages', ({ messages }) => count(messages), 'number'],
           ['Consumers', ({ consumers }) => count(consumers), 'number'],
+          ['Actions', (item) => actionButton('Delete', () => deleteTemporaryQueue(item), { kind: 'danger' }), 'actions'],
         ],
         empty: empty(
           'queues',
