@@ -69,6 +69,10 @@ final class NodeSecurity {
     private final Logins logins;
     private final Authorizer authorizer;
     private final boolean peersSecured;
+
+    /** Applies until the metadata has a mode. A recovery of the controller can lose that, and must not open the cluster. */
+    private final SecurityMode initialMode;
+
     private final List<String> exposed;
 
     private @Nullable SecurityImage seen;
@@ -103,6 +107,8 @@ final class NodeSecurity {
                     "The cluster is in enforced mode, so its brokers must authenticate each other. Configure "
                             + SecurityConfig.PEER_REQUIREMENTS + ".");
         }
+        initialMode = last.filter(SecurityMode.ENFORCED::equals)
+                .orElse(config.security().mode());
         boolean member = directory.clusterId().isPresent();
         // Any other broker learns only from the controller whether admin has yet to be created.
         if (!member && config.foundsAlone()) {
@@ -111,7 +117,7 @@ final class NodeSecurity {
         state = new SecurityState(
                 images::image,
                 images::isCurrent,
-                config.security().mode(),
+                initialMode,
                 mayBeEnforced(
                         last, peersSecured, !config.peerIdentities().isEmpty(), member, directory.featureLevel()));
         env = new Logins.Environment(
@@ -181,7 +187,7 @@ final class NodeSecurity {
                 audit);
         InitialSecurity initial = new InitialSecurity(
                 new Principal(Principal.BROKER, runtime.node().toString()),
-                config.security().mode(),
+                initialMode,
                 config.security().adminPasswordFile().map(file -> () -> readPassword(file)),
                 state,
                 env.hasher(),

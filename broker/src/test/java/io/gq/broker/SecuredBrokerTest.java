@@ -7,8 +7,11 @@ import static org.awaitility.Awaitility.await;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.ConfigLoader;
 import io.gq.broker.config.TestFlags;
+import io.gq.broker.data.ModeMarker;
 import io.gq.broker.grpc.TlsContexts;
 import io.gq.broker.node.BrokerRuntime;
+import io.gq.core.io.NioStorageFiles;
+import io.gq.core.security.SecurityMode;
 import io.gq.proto.v1.ListUsersRequest;
 import io.gq.proto.v1.MeshMessage;
 import io.gq.proto.v1.PeerGrpc;
@@ -131,6 +134,21 @@ class SecuredBrokerTest {
         restartWithoutPasswordAndMode();
         assertThat(broker.awaitReady(PATIENCE)).isTrue();
         assertNoBroker(connect("two"));
+    }
+
+    /** A recovery of the controller can lose the switch, and leaves the directory like this. */
+    @Test
+    void shouldEnforceAgainIfTheMetadataHasLostTheChoiceOfTheMode() throws Exception {
+        writePassword();
+        start("open");
+        assertThat(broker.awaitReady(PATIENCE)).isTrue();
+        broker.close();
+        ModeMarker.store(new NioStorageFiles(), home.resolve("data"), SecurityMode.ENFORCED);
+
+        start("open");
+
+        assertThat(broker.awaitReady(PATIENCE)).isTrue();
+        assertThat(ModeMarker.load(new NioStorageFiles(), home.resolve("data"))).contains(SecurityMode.ENFORCED);
     }
 
     private void awaitNotReady(String reason) {

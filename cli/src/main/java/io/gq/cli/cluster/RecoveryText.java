@@ -17,6 +17,8 @@ final class RecoveryText {
     private static final Comparator<ReplicaDescription> BY_LAST_ENTRY =
             Comparator.comparingLong(ReplicaDescription::lastTerm).thenComparingLong(ReplicaDescription::lastIndex);
 
+    private static final String CHECK_SECURITY = " Afterwards, check the security mode, users and ACLs.";
+
     private RecoveryText() {}
 
     static String text(RecoveryPlan plan) {
@@ -79,7 +81,8 @@ final class RecoveryText {
         if (plan.partition().equals(TopicPartition.CONTROLLER)) {
             return "Node " + best.node() + " holds the most complete copy of the cluster's metadata, at version " + end
                     + ". Any later changes are lost: those made just before the machines went down, or stored"
-                    + " after the damaged data. No responding replica holds an intact copy of them." + givenUp(plan);
+                    + " after the damaged data. No responding replica holds an intact copy of them."
+                    + CHECK_SECURITY + givenUp(plan);
         }
         StringBuilder text = new StringBuilder();
         text.append("Node ")
@@ -107,6 +110,7 @@ final class RecoveryText {
         String kept = plan.partition().equals(TopicPartition.CONTROLLER)
                 ? "The cluster's metadata is kept at least up to version " + end + ". Changes that node "
                         + survivor.node() + " has not received are lost, even if they were acknowledged."
+                        + CHECK_SECURITY
                 : "Records below offset " + end + " are kept. Records from offset " + end
                         + " on are lost, even if they were acknowledged." + reported(plan, end)
                         + consequence(plan, end);
