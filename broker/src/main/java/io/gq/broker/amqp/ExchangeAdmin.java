@@ -226,8 +226,12 @@ record ExchangeAdmin(
         AmqpMemoryQueue queue = images.current()
                 .amqp()
                 .queue(name)
-                .orElseThrow(() ->
-                        new BrokerException(ErrorCode.UNKNOWN_QUEUE, "Temporary queue '" + name + "' does not exist."));
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.UNKNOWN_QUEUE,
+                        images.current().queue(name).isPresent()
+                                ? "Queue '" + name + "' is replicated, not temporary. Use gq-admin delete-queue."
+                                : "Temporary queue '" + name
+                                        + "' does not exist. gq-admin list-temporary-queues shows their names."));
         principal.requireExpected(Identity.Kind.QUEUE.of(name, idOf(queue)));
         return apply(
                 principal,

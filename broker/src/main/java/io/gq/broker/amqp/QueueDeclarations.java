@@ -74,7 +74,7 @@ final class QueueDeclarations {
         return found;
     }
 
-    /** A name that the broker has chosen cannot be guessed, and no ACL names it. */
+    /** A name that the broker has chosen cannot be guessed, and its former owner may have no ACL for it. */
     void checkMissing(String name, Operation operation) {
         if (!name.startsWith(GENERATED) && !name.startsWith(VirtualHost.REPLY_TO)) {
             access.check(operation, names.qualify(name));

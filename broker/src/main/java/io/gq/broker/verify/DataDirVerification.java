@@ -41,6 +41,7 @@ public final class DataDirVerification {
     private int findings;
     private int damaged;
     private int setAside;
+    private boolean metadataAwaitsReplay;
 
     /** @param report told of each part when it was read */
     public DataDirVerification(StoppedDirectory directory, StorageFiles files, Consumer<Finding> report) {
@@ -118,6 +119,7 @@ public final class DataDirVerification {
         try {
             setAside += groups.setAside();
             writeAheadLog(groups, directory.path().resolve("controller/raft"));
+            metadataAwaitsReplay = hasLoggedRecords(groups);
             if (!groups.all().contains(group)) {
                 found("controller", group, "no replica here", List.of());
                 return ClusterImage.EMPTY;
@@ -134,6 +136,14 @@ public final class DataDirVerification {
         } catch (DamagedReplicaException | IOException | RuntimeException e) {
             found("controller", group, "", List.of(String.valueOf(e.getMessage())));
             return ClusterImage.EMPTY;
+        }
+    }
+
+    private static boolean hasLoggedRecords(StoredGroups groups) {
+        try {
+            return groups.walRecords() > 0;
+        } catch (DamagedReplicaException | IOException e) {
+            return true; // the damage has been reported
         }
     }
 
@@ -175,10 +185,11 @@ public final class DataDirVerification {
         }
     }
 
-    private static String name(ClusterImage image, GroupId group) {
+    /** The controller's write-ahead log is not replayed here, so after a crash the image can lack the newest topics. */
+    private String name(ClusterImage image, GroupId group) {
         return image.group(group)
                 .map(g -> new TopicPartition(g.topic().name(), g.partition().partition()).toString())
-                .orElse("(no topic known)");
+                .orElse(metadataAwaitsReplay ? "(name known after the next start)" : "(no topic known)");
     }
 
     private void partition(StoredGroups groups, GroupId group, String name, @Nullable StateStore tables) {

@@ -10,6 +10,7 @@ import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.admin.Admin;
+import io.gq.core.amqp.Binding;
 import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -60,11 +61,20 @@ public final class DeleteTemporaryQueueCommand extends AdminCommand {
 
     private Change change(Admin admin) {
         Change change = new Change("delete temporary queue " + name);
+        change.lookUp(
+                "Its bindings",
+                () -> change.withNames(
+                        "binding",
+                        admin.exchanges().bindings(true).stream()
+                                .filter(binding -> binding.touches("", name))
+                                .map(Binding::toString)
+                                .toList()));
         return change.lookUp(
                 "Its messages",
                 () -> admin.exchanges().temporaryQueues().stream()
                         .filter(queue -> queue.name().equals(name) && queue.consumers() >= 0)
-                        .forEach(queue -> change.with(Amounts.count(queue.messages(), "message"))
+                        .forEach(queue -> change.with(Amounts.count(queue.messages(), "waiting message")
+                                        + ", and any unacknowledged ones")
                                 .with(Amounts.count(queue.consumers(), "consumer"))));
     }
 }

@@ -59,7 +59,7 @@ public final class AmqpControl {
         if (amqp.exchange(exchange.getName()).isPresent()) {
             return amqp;
         }
-        checkLimit("number of exchanges", amqp.exchangeCount() + 1L, EXCHANGES_MAX);
+        checkLimit("number of exchanges in the cluster", amqp.exchangeCount() + 1L, EXCHANGES_MAX);
         image.security()
                 .tenantOf(exchange.getName())
                 .ifPresent(tenant -> checkLimit(
@@ -96,7 +96,7 @@ public final class AmqpControl {
                         .mapToLong(argument -> argument.getSerializedSize() + 2L)
                         .sum(),
                 ARGUMENT_BYTES_MAX);
-        checkLimit("number of bindings", amqp.bindingCount() + 1L, BINDINGS_MAX);
+        checkLimit("number of bindings in the cluster", amqp.bindingCount() + 1L, BINDINGS_MAX);
         checkLimit("bytes of all bindings", amqp.bindingBytes() + binding.getSerializedSize(), BINDING_BYTES_MAX);
         image.security()
                 .tenantOf(binding.getSource())

@@ -99,7 +99,7 @@ class AmqpControlTest {
             apply(i == 0 ? bind("x0", "q", true) : bind("x" + i, "x" + (i - 1), false));
         }
         assertThat(decide(exchange("one more", false)).message())
-                .isEqualTo("number of exchanges: 10001 (expected: <= 10000)");
+                .isEqualTo("number of exchanges in the cluster: 10001 (expected: <= 10000)");
         assertThat(decide(deleteQueue(8)).image())
                 .as("another queue of that name")
                 .isSameAs(image);

@@ -290,7 +290,8 @@ class AmqpOperatorTest {
         assertThat(replaced.err()).contains("CONFLICT");
         channel.queueBind("inbox", "amq.topic", "#");
         publish(channel, "", "inbox", "one", "two");
-        assertThat(ok(cluster, "delete-temporary-queue", "inbox", "--dry-run")).contains("2 messages");
+        assertThat(ok(cluster, "delete-temporary-queue", "inbox", "--dry-run"))
+                .contains("2 waiting messages", "1 binding");
         AmqpClients.Inbox inbox = consume(channel, "inbox", true);
 
         assertThat(ok(cluster, "delete-temporary-queue", "inbox", "--yes", "-o", "json"))
