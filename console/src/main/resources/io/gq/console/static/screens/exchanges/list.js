@@ -88,7 +88,11 @@ const TemporaryQueues = component(() => {
           ['Broker', ({ broker }) => String(broker), 'number'],
           ['Messages', ({ messages }) => count(messages), 'number'],
           ['Consumers', ({ consumers }) => count(consumers), 'number'],
-          ['Actions', (item) => actionButton('Delete', () => deleteTemporaryQueue(item), { kind: 'danger' }), 'actions'],
+          [
+            'Actions',
+            (item) => actionButton('Delete', () => deleteTemporaryQueue(item), { kind: 'danger' }),
+            'actions',
+          ],
         ],
         empty: empty(
           'queues',
