@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Follows the quickstart and the tutorials for streams, security and workflows as they are written.
+# Follows the quickstart and the tutorials for streams, queues, security and workflows as they are written.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../../tools/lib.sh"
 
 usage() {
   cat <<'U'
-usage: tests/manual/check-tutorials.sh [quickstart | streams | secure-local-cluster | workflows]...
+usage: tests/manual/check-tutorials.sh [quickstart | streams | queues | secure-local-cluster | workflows]...
 
-Runs these pages of the manual with run-tutorial.sh, by default all four. Needs a JDK, curl, jq, kcat and openssl.
+Runs these pages of the manual with run-tutorial.sh, by default all five. Needs a JDK, curl, jq, kcat and openssl.
 The first run of workflows installs Python with micromamba.
 
 The pages use gq's default ports, so each runs in its own network namespace. If this machine provides none, they run directly, and
@@ -17,12 +17,12 @@ Exit codes: 0 every page works as written; 1 a page failed or could not run; 2 u
 U
 }
 
-[ $# -gt 0 ] || set -- quickstart streams secure-local-cluster workflows
+[ $# -gt 0 ] || set -- quickstart streams queues secure-local-cluster workflows
 pages=()
 for name; do
   case $name in
     quickstart) pages+=("docs/start/$name.md") ;;
-    streams | secure-local-cluster | workflows) pages+=("docs/tutorials/$name.md") ;;
+    streams | queues | secure-local-cluster | workflows) pages+=("docs/tutorials/$name.md") ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$name: unknown page or option" ;;
   esac
