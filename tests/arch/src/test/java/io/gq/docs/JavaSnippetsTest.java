@@ -48,6 +48,8 @@ class JavaSnippetsTest {
                 abstract Decision lookUpOutcome(String id);
                 abstract void bookAndCommit(String id);
                 abstract String send(String mail);
+                abstract String charge(String order);
+                abstract String refund(String payment);
 
                 void run() throws Exception {
             """;
