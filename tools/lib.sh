@@ -76,11 +76,13 @@ python_environment() { cached python "$GQ_ROOT/tools/python-packages.txt" from_c
 # Helm, kubectl, yq and a Kubernetes control plane.
 kubernetes_tools() { cached kubernetes "$GQ_ROOT/tools/kubernetes-packages.txt" from_conda; }
 
-# Installs the tools of package.json, unless they are current.
+# install_node_modules [folder]: installs the tools of its package.json, by default the project's, unless they are current.
+# shellcheck disable=SC2120  # the folder is optional
 install_node_modules() {
+  local folder=${1:-$GQ_ROOT}
   command -v npm > /dev/null || fail "npm is not on the PATH; install Node.js 20 or newer"
-  cmp -s "$GQ_ROOT/package-lock.json" "$GQ_ROOT/node_modules/.installed" ||
-    (cd "$GQ_ROOT" && npm ci --ignore-scripts --no-audit --no-fund && cp package-lock.json node_modules/.installed)
+  cmp -s "$folder/package-lock.json" "$folder/node_modules/.installed" ||
+    (cd "$folder" && npm ci --ignore-scripts --no-audit --no-fund && cp package-lock.json node_modules/.installed)
 }
 
 # Makes node:test print its results, and write them to the file that the next option, --test-reporter-destination, names.

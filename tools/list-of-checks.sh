@@ -41,6 +41,7 @@ check python integrations/python/check.sh ci=short short=--short limit=900 needs
 check node integrations/node/check.sh ci=short short=--short limit=900 needs=npm,openssl
 check amqp tests/amqp/check.sh ci=full limit=900 needs=micromamba,npm
 check console tests/console/check.sh ci=short short=--short limit=1800 needs="npm,curl,openssl,${CHROMIUM:-chromium}"
+check site site/check.sh ci=full limit=900 needs="npm,${CHROMIUM:-chromium}"
 check packages 'scripts/package.sh --check' ci=short short=--short unable=3
 check kubernetes tests/kubernetes/check.sh ci=short short=--short limit=7200 needs=micromamba,curl,jq,openssl,python3
 check upgrade 'tests/upgrade/check.sh --kill' ci=short short=--short
