@@ -171,7 +171,7 @@ public final class NodeReplicas implements Replicas {
                 .setFollows(status.leadership().leader().map(NodeId::value).orElse(0))
                 .setVotedFor(replica.votedFor().map(NodeId::value).orElse(0))
                 .setDamaged(replica.condemned())
-                .setCatchingUp(!catchUp.has(replica))
+                .setCatchingUp(!catchUp.has(replica) && !status.leadership().ready())
                 .setDiskFull(load.get().getDiskFull())
                 .setDiskFreeBytes(load.get().getDiskFreeBytes());
         status.voters().forEach(peer -> answer.addVoters(peer.node().value()));

@@ -72,6 +72,17 @@ class GuardsTest {
         assertThat(broker.ok("gq-admin list-routes")).doesNotContain("copy");
     }
 
+    /** Repeated, because a broker also checks periodically whether its replicas have caught up. */
+    @Test
+    void shouldCountTheRecordsOfATopicThatWasJustCreated() {
+        for (int i = 0; i < 10; i++) {
+            broker.ok("gq-admin create-topic new-" + i + " --partitions 1", "gq produce new-" + i + " <<< v");
+
+            assertThat(broker.answering("no", "gq-admin delete-topic new-" + i).err())
+                    .doesNotContain("did not respond");
+        }
+    }
+
     @Test
     void shouldAskBeforeEachDestructiveCommandUnlessToldYes() {
         broker.ok(
