@@ -1,9 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.gq</groupId>
   <artifactId>gq-parent</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>${revision}${changelist}</version>
   <packaging>pom</packaging>
   <name>gq</name>
   <description>A message broker in which every partition is its own Raft group</description>
@@ -13,6 +13,11 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <url>${gq.url}</url>
+  <scm child.scm.url.inherit.append.path="false"><url>${gq.url}</url></scm>
+  <developers>
+    <developer><name>The gq maintainers</name></developer>
+  </developers>
 
   <modules>
     <module>proto</module>
@@ -50,6 +55,18 @@
   </modules>
 
   <properties>
+    <!-- The only source of the version. Change it with tools/set-version.sh, which updates the files that have to repeat it. -->
+    <revision>0.5.0</revision>
+    <changelist>-SNAPSHOT</changelist>
+    <!-- The repository's address in the published POMs, from scripts/release.sh. -->
+    <gq.url/>
+    <!-- The time of every entry in a jar, so that two builds give the same bytes. -->
+    <project.build.outputTimestamp>2000-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- False in the modules that are published, which get a jar of their API documentation and sources with -Pjavadoc. -->
+    <gq.internal>true</gq.internal>
+    <!-- An installed POM needs its version spelled out. A published module uses "oss" in the phase "package", which also removes the parent. -->
+    <flatten.mode>resolveCiFriendliesOnly</flatten.mode>
+    <flatten.phase>verify</flatten.phase>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <grpc.version>1.85.1</grpc.version>
@@ -255,7 +272,7 @@
               <goals><goal>run</goal></goals>
               <configuration>
                 <target>
-                  <zip destfile="${rocksdb.jar}" keepcompression="true" whenempty="fail">
+                  <zip destfile="${rocksdb.jar}" keepcompression="true" filesonly="true" modificationtime="2000-01-01T00:00:00" whenempty="fail">
                     <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="META-INF/** org/** ${rocksdb.library}"/>
                   </zip>
                 </target>
@@ -266,6 +283,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
@@ -295,6 +313,25 @@
                 <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
               </rules>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <!-- Later versions need Maven 3.9. -->
+        <version>1.8.0</version>
+        <configuration>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+          <flattenedPomFilename>${project.artifactId}-${project.version}.pom</flattenedPomFilename>
+          <updatePomFile>true</updatePomFile>
+          <flattenMode>${flatten.mode}</flattenMode>
+        </configuration>
+        <executions>
+          <execution>
+            <id>pom</id>
+            <phase>${flatten.phase}</phase>
+            <goals><goal>flatten</goal></goals>
           </execution>
         </executions>
       </plugin>
@@ -417,7 +454,49 @@
       </build>
     </profile>
     <profile>
-      <id>linux-arm</id>
+      <id>javadoc</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>api</id>
+                <phase>package</phase>
+                <goals><goal>jar</goal></goals>
+                <configuration>
+                  <skip>${gq.internal}</skip>
+                  <doclint>all,-missing</doclint>
+                  <notimestamp>true</notimestamp>
+                  <detectJavaApiLink>false</detectJavaApiLink>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                  <locale>en</locale>
+                  <!-- The default has the current year. -->
+                  <bottom>gq ${project.version}</bottom>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals><goal>jar-no-fork</goal></goals>
+                <configuration>
+                  <skipSource>${gq.internal}</skipSource>
+                  <excludeResources>true</excludeResources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>linux-aarch_64</id>
       <activation><os><name>linux</name><arch>aarch64</arch></os></activation>
       <properties>
         <gq.platform>linux-aarch_64</gq.platform>
@@ -425,7 +504,7 @@
       </properties>
     </profile>
     <profile>
-      <id>mac-arm</id>
+      <id>osx-aarch_64</id>
       <activation><os><family>mac</family><arch>aarch64</arch></os></activation>
       <properties>
         <gq.platform>osx-aarch_64</gq.platform>
@@ -433,7 +512,7 @@
       </properties>
     </profile>
     <profile>
-      <id>mac-intel</id>
+      <id>osx-x86_64</id>
       <activation><os><family>mac</family><arch>x86_64</arch></os></activation>
       <properties>
         <gq.platform>osx-x86_64</gq.platform>

@@ -4,13 +4,16 @@
   <parent>
     <groupId>io.gq</groupId>
     <artifactId>gq-parent</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>${revision}${changelist}</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>gq-junit</artifactId>
   <name>gq-junit</name>
   <description>An embedded broker for JUnit tests. Its libraries are bundled and isolated from the test's class path</description>
   <properties>
+    <gq.internal>false</gq.internal>
+    <flatten.mode>oss</flatten.mode>
+    <flatten.phase>package</flatten.phase>
     <jacoco.skip>true</jacoco.skip> <!-- it would count the broker's libraries inside -->
     <rocksdb.jar>${project.build.outputDirectory}/META-INF/gq-junit/rocksdbjni-${rocksdb.version}.jar</rocksdb.jar>
     <!-- This artifact has no classifier, so it must run on every supported platform. -->
@@ -82,7 +85,7 @@
             <configuration>
               <target>
                 <pathconvert property="libraries" pathsep="${line.separator}">
-                  <fileset dir="${project.build.outputDirectory}/META-INF/gq-junit" includes="*.jar"/>
+                  <sort><fileset dir="${project.build.outputDirectory}/META-INF/gq-junit" includes="*.jar"/></sort>
                   <flattenmapper/>
                 </pathconvert>
                 <echo file="${project.build.outputDirectory}/META-INF/gq-junit/index" message="${libraries}"/>

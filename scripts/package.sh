@@ -1,29 +1,32 @@
 #!/usr/bin/env bash
-# Builds what gq is installed from (docs/start/install.md), and runs each of it as far as this machine can.
+# Builds the archives and the Debian package (docs/start/install.md).
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../tools/lib.sh"
 
 usage() {
   cat <<'U'
-usage: package.sh [--check [--short]] [--keep]
+usage: package.sh [--platform NAME] [--check [--short]] [--keep]
 
 Builds gq-<version>-<platform>.tar.gz and .zip in dist/target and, on Linux with dpkg-deb, gq_<version>_<architecture>.deb.
-Maven runs only if a source file has changed.
+It builds only if a source file has changed. The job libraries need Python 3.10 and Node.js 20; a package omits one that cannot be built.
+With SOURCE_DATE_EPOCH, which scripts/release.sh sets, two builds give the same bytes.
 
-  --check   Test the archives, the Debian package, the links in their documentation, the container image and the example projects.
-            Needs Linux; the image also needs root, Buildah and runc. The packages run in private namespaces, so nothing is
-            installed on this machine.
-  --short   Skip the example projects, the Debian package's class archive, the image's training run and other build contexts, and load
-            on the containers. A broker from the archive, the Debian package and the image still serves a record.
-  --keep    Keep the files that the checks unpacked.
+  --platform NAME   Build for linux-x86_64, linux-aarch_64, osx-x86_64 or osx-aarch_64 (default: this machine's).
+  --check           Test the archives, the Debian package, the links in their documentation, the container image and the example
+                    projects. Needs Linux; the image also needs root, Buildah and runc. The packages run in private namespaces, so
+                    nothing is installed on this machine.
+  --short           Skip the example projects, the Debian package's class archive, the image's training run and other build contexts,
+                    and load on the containers. A broker from the archive, the Debian package and the image still serves a record.
+  --keep            Keep the files that the checks unpacked.
 
 Exit codes: 0 success; 1 failure; 2 usage error; 3 some checks cannot run on this machine.
 U
 }
 
-CHECK=false SHORT=false KEEP=false
+CHECK=false SHORT=false KEEP=false PLATFORM=$(own_platform)
 while [ $# -gt 0 ]; do
   case $1 in
+    --platform) PLATFORM=${2:-}; require_platform "$PLATFORM"; shift 2 ;;
     --check) CHECK=true; shift ;;
     --short) SHORT=true; shift ;;
     --keep) KEEP=true; shift ;;
@@ -32,29 +35,45 @@ while [ $# -gt 0 ]; do
   esac
 done
 if $SHORT && ! $CHECK; then usage_error "--short requires --check"; fi
+if $CHECK && [ "$PLATFORM" != "$(own_platform)" ]; then usage_error "--check runs the packages, so they must be for this machine"; fi
+umask 022
 
 cd "$GQ_ROOT"
 target=$GQ_ROOT/dist/target
-begin=$SECONDS
-step() { say "[$((SECONDS - begin)) s] $*"; }
 
 changed() {
-  local archive
-  for archive in "$target"/gq-*.tar.gz; do
-    [ -n "$(find pom.xml LICENSE ./*.md ./*/pom.xml ./*/src/main bench/load/{pom.xml,src} bin scripts configs deploy docker docs dist/{pom.xml,src} \
-      examples integrations/*/README.md tests/kafka/differences.txt -name target -prune -o -type f -newer "$archive" -print 2>&1 | head -n 1)" ]
-    return
+  [ -n "$(find pom.xml LICENSE ./*.md ./*/pom.xml ./*/src/main bench/load/{pom.xml,src} bin scripts configs deploy docker docs dist/{pom.xml,src} \
+    examples integrations tests/kafka/differences.txt \( -name target -o -name __pycache__ -o -path integrations/node/dist \) -prune -o \
+    -type f -newer "$target/gq-$(project_version)-$PLATFORM.tar.gz" -print 2>&1 | head -n 1)" ]
+}
+
+# The broker is useful without them, so a failure only leaves one out.
+build_libraries() {
+  rm -f integrations/python/target/*.whl integrations/node/target/*.tgz
+  scripts/package-python.sh > /dev/null || true
+  scripts/package-node.sh > /dev/null || true
+}
+
+build_archives() {
+  local profiles=packages platform
+  for platform in "${GQ_PLATFORMS[@]}"; do
+    # The default, linux-x86_64, has no profile.
+    case $platform in linux-x86_64) ;; "$PLATFORM") profiles+=,$platform ;; *) profiles+=",!$platform" ;; esac
   done
+  # shellcheck disable=SC2086  # options
+  mvn -q -B -DskipTests -Djacoco.skip "-P$profiles" ${SOURCE_DATE_EPOCH:+"-Dgq.timestamp=$SOURCE_DATE_EPOCH"} ${GQ_MVN_OPTS:-} \
+    -pl dist -am package || fail "the build failed"
 }
 
 # The folder that the archives hold.
 tree() { echo "$target"/gq-*/gq-*; }
 
 build_deb() {
-  local root=$target/deb source=$GQ_ROOT/dist/src/deb architecture version package size
-  architecture=$(dpkg --print-architecture)
+  local root=$target/deb source=$GQ_ROOT/dist/src/deb architecture=amd64 version package size
+  [ "$PLATFORM" = linux-x86_64 ] || architecture=arm64
   version=$(cut -d ' ' -f 1 "$(tree)/lib/version")
-  case $(tree) in *-SNAPSHOT) version=$version~$(date -u -r "$(tree)/lib/version" +%Y%m%d%H%M) ;; esac # sorts before the release
+  local built=${SOURCE_DATE_EPOCH:-$(date -r "$(tree)/lib/version" +%s)}
+  case $(tree) in *-SNAPSHOT) version=$version~$(date -u -d "@$built" +%Y%m%d%H%M) ;; esac # sorts before the release
   package=$target/gq_${version}_$architecture.deb
   if [ -e "$package" ]; then return; fi
   rm -rf "$root" "$target"/gq_*.deb
@@ -68,7 +87,7 @@ build_deb() {
   install -m 644 "$source"/{gq,gq-training}.service "$root/usr/lib/systemd/system"
   install -m 755 "$source"/{preinst,postinst,prerm,postrm} "$root/DEBIAN"
   printf '%s\n' /etc/gq/broker.yaml /etc/default/gq > "$root/DEBIAN/conffiles"
-  size=$(du -k -s "$root" | cut -f 1)
+  size=$(find "$root" -type f -printf '%s\n' | awk '{ kb += int(($1 + 1023) / 1024) } END { print kb }') # du depends on the file system
   sed -e "s/@version@/$version/" -e "s/@architecture@/$architecture/" -e "s/@size@/$size/" "$source/control" > "$root/DEBIAN/control"
   # jars are packed already
   dpkg-deb --root-owner-group -Zgzip -z1 --build "$root" "$package" > /dev/null
@@ -76,12 +95,16 @@ build_deb() {
 }
 
 if changed; then
-  step "building"
-  # shellcheck disable=SC2086  # options
-  mvn -q -B -DskipTests -Djacoco.skip ${GQ_MVN_OPTS:-} -pl dist -am package || fail "the build failed"
+  say "building for $PLATFORM ..."
+  build_libraries
+  build_archives
 fi
+compgen -G 'dist/target/gq-*/gq-*/libraries/*.whl' > /dev/null || say "note: the packages lack the Python library; see scripts/package-python.sh"
+compgen -G 'dist/target/gq-*/gq-*/libraries/*.tgz' > /dev/null || say "note: the packages lack the Node.js library; see scripts/package-node.sh"
 packages=("$target"/gq-*.tar.gz "$target"/gq-*.zip)
-if [ "$(uname -s)" = Linux ] && command -v dpkg-deb > /dev/null; then
+if [[ $PLATFORM == osx-* ]]; then
+  : # macOS has only the archives
+elif [ "$(uname -s)" = Linux ] && command -v dpkg-deb > /dev/null; then
   build_deb
   packages+=("$target"/gq_*.deb)
 else
@@ -89,182 +112,4 @@ else
 fi
 ls -sh "${packages[@]}"
 $CHECK || exit 0
-if [ "$(uname -s)" != Linux ]; then
-  say "skipping all checks: they need Linux"
-  exit 3
-fi
-
-WORK=$(mktemp -d "${TMPDIR:-/tmp}/gq-package.XXXXXX")
-export WORK SHORT
-# shellcheck disable=SC2317  # called by the trap
-cleanup() {
-  local status=$?
-  if [ "$status" -ne 0 ] && [ "$status" -ne 3 ]; then say "FAILED; the logs and unpacked files are in $WORK"; elif $KEEP; then say "files kept in $WORK"; else rm -rf "$WORK"; fi
-  exit "$status"
-}
-trap cleanup EXIT
-
-# alone <function> <argument>...: runs it in namespaces of its own. No process outlives it, and no port is anybody else's.
-alone() {
-  local user=()
-  if [ "$(id -u)" != 0 ]; then user=(--user --map-root-user --map-auto); fi
-  # shellcheck disable=SC2016
-  unshare ${user[@]+"${user[@]}"} --mount --net --pid --fork --kill-child --mount-proc \
-    bash -euo pipefail -c 'ip link set lo up; "$@"' alone "$@"
-}
-
-# Whether this machine lets files be changed for one process only.
-overlay() {
-  mkdir "$WORK/overlay"
-  mount -t tmpfs gq "$WORK/overlay"
-  mkdir "$WORK"/overlay/{upper,work,root}
-  mount -t overlay gq -o "lowerdir=/,upperdir=$WORK/overlay/upper,workdir=$WORK/overlay/work" "$WORK/overlay/root"
-}
-
-# The README's tour in a folder that nobody may write to.
-tour() {
-  local home="$WORK/my folder/$1"
-  mount --bind "$home" "$home"
-  mount -o remount,bind,ro "$home"
-  cd "$home"
-  export HOME="$WORK/home" XDG_CACHE_HOME=''
-  bin/gq --version | grep -q '^gq [0-9.]* (commit [0-9a-f]*' || fail "gq --version: $(bin/gq --version) (expected: version and commit)"
-  scripts/start-cluster.sh >&2
-  bin/gq-admin create-topic logs --partitions 3 --replicas 3 >&2
-  seq 10000 | bin/gq produce logs
-  bin/gq consume logs --from-beginning --exit-at-end | sort -n > "$WORK/consumed"
-  cmp "$WORK/consumed" <(seq 10000) || fail "consume: the output differs from the produced records"
-  scripts/stop-cluster.sh >&2
-  archived "$HOME/.cache"
-  [ -s "$HOME/.local/state/gq/logs/broker1.log" ] || fail "$HOME/.local/state/gq: no log (expected: data and logs of the cluster)"
-}
-
-# archived <cache directory>: waits for the class archive that the first command creates in the background.
-archived() {
-  local until=$((SECONDS + 180))
-  until compgen -G "$1/gq/gq-cli-*.aot" > /dev/null || compgen -G "$1/gq/gq-cli-*.jsa" > /dev/null; do
-    [ "$SECONDS" -lt "$until" ] || fail "$1/gq: no class archive (expected: one after the first command)"
-    sleep 0.5
-  done
-}
-
-# ready_within <seconds>: whether the broker at the default port is ready by then.
-ready_within() {
-  local until=$((SECONDS + $1))
-  until http_get 8081 /health/ready > /dev/null 2>&1; do
-    [ "$SECONDS" -lt "$until" ] || return 1
-    sleep 0.2
-  done
-}
-
-# What there is now and was not before, but for records of what was installed.
-traces() {
-  (cd "$WORK/deb/upper" && find . -mindepth 1 | while IFS= read -r path; do
-    if [ ! -e "/$path" ] && [ ! -L "/$path" ]; then echo "${path#.}"; fi
-  done | grep -v -e '^/var/lib/dpkg/' -e '^/var/log/' -e '^/tmp/' -e '^/etc/[a-z]*-$' -e '^/etc/.pwd.lock$') || true
-  if grep -q '^gq:' "$WORK/deb/root/etc/passwd"; then echo "user gq"; fi
-}
-
-# deb <package> <its source folder>: installs it in an overlay of this machine, starts the broker as its unit does, and removes and purges it.
-deb() {
-  local root="$WORK/deb/root" start status=0 left page pages
-  mkdir "$WORK/deb"
-  mount -t tmpfs gq "$WORK/deb"
-  mkdir "$WORK/deb/upper" "$WORK/deb/work" "$root"
-  mount -t overlay gq -o "lowerdir=/,upperdir=$WORK/deb/upper,workdir=$WORK/deb/work" "$root"
-  for folder in proc sys dev; do mount --rbind "/$folder" "$root/$folder"; done
-  cp "$1" "$root/tmp/gq.deb"
-
-  chroot "$root" dpkg --install /tmp/gq.deb > "$WORK/dpkg" 2>&1 || { cat "$WORK/dpkg" >&2; fail "dpkg --install failed"; }
-  chroot "$root" dpkg --purge gq >> "$WORK/dpkg" 2>&1
-  left=$(traces)
-  [ -z "$left" ] || fail "dpkg --purge left: $left (expected: nothing)"
-
-  install -d "$root/usr/share/gq" "$root/usr/share/doc/gq"
-  ln -s ../doc/gq "$root/usr/share/gq/docs" # the link that an upgrade finds; see preinst
-  chroot "$root" dpkg --install /tmp/gq.deb >> "$WORK/dpkg" 2>&1
-  [ ! -L "$root/usr/share/gq/docs" ] || fail "/usr/share/gq/docs is a link (expected: the manual, beside the files that it links to)"
-  pages=$(grep -rhoE '/usr/share/[a-z/]+\.md' "$2") || fail "$2 refers to no page of the manual"
-  for page in $pages; do
-    [ -f "$root$page" ] || fail "the package refers to $page, but does not install it"
-  done
-  start=$(sed -n 's/^ExecStart=//p' "$root/usr/lib/systemd/system/gq.service")
-  # shellcheck disable=SC2086  # the words of a command
-  chroot --userspec gq:gq "$root" env -i PATH=/usr/bin:/bin $start > "$WORK/gq.log" 2>&1 &
-  ready_within 60 || { tail -n 40 "$WORK/gq.log" >&2; fail "$start: not ready within 60 s"; }
-  [ "$(ps -o user:20= -p $!)" != root ] || fail "the broker runs as root (expected: gq)"
-  export XDG_CACHE_HOME=/tmp/gq-cache
-  if $SHORT; then XDG_CACHE_HOME=/nonexistent/cache; fi # prevents a second class archive after the tour's
-  chroot "$root" gq-admin create-topic logs --replicas 1 > /dev/null
-  echo hello | chroot "$root" gq produce logs
-  [ "$(chroot "$root" gq consume logs --from-beginning --exit-at-end)" = hello ] || fail "consume: the output differs from the produced records"
-  $SHORT || archived "$root$XDG_CACHE_HOME"
-  kill -TERM $!
-  wait $! || status=$?
-  [ "$status" = 143 ] || { tail -n 40 "$WORK/gq.log" >&2; fail "the broker exited with $status after SIGTERM (expected: 143)"; }
-
-  chroot "$root" dpkg --remove gq >> "$WORK/dpkg" 2>&1
-  [ -e "$root/etc/gq/broker.yaml" ] || fail "dpkg --remove deleted /etc/gq/broker.yaml"
-  chroot "$root" dpkg --purge gq >> "$WORK/dpkg" 2>&1
-  [ -e "$root/var/lib/gq/gq.meta" ] || fail "dpkg --purge deleted the data in /var/lib/gq"
-  left=$(traces | grep -v '^/var/lib/gq')
-  [ "$left" = "user gq" ] || fail "dpkg --purge left: $left (expected: /var/lib/gq and its user)"
-}
-export -f say fail http_get overlay tour archived ready_within traces deb
-
-step "unpacking the archives in a directory with a space in its name"
-mkdir "$WORK/my folder" "$WORK/zip"
-tar -xzf "$target"/gq-*.tar.gz -C "$WORK/my folder"
-unzip -q "$target"/gq-*.zip -d "$WORK/zip"
-files() { (cd "$1" && find . -type f -printf '%m %P ' -exec md5sum {} + | sort); }
-cmp <(files "$WORK/my folder") <(files "$WORK/zip") || fail "the zip differs from the tar.gz"
-step "checking that every bundled library has a license entry"
-licensed=$(sed -n 's/^|.*| \(.*\) |$/\1/p' "$(tree)/licenses/README.md" | tr ',;' '\n' | awk '{ print "^" $1 "-" }')
-unlisted=$(find "$(tree)/lib" -name '*.jar' ! -name 'gq-*' -printf '%f\n' | grep -v -e "$licensed" || true)
-[ -z "$unlisted" ] || fail "dist/src/licenses/README.md does not list: $unlisted"
-step "checking the links of the packaged documentation"
-dist/check/links.sh "$WORK/my folder"/gq-*
-if command -v dpkg-deb > /dev/null; then
-  dpkg-deb --extract "$target"/gq_*.deb "$WORK/deb-files"
-  dist/check/links.sh "$WORK/deb-files"
-fi
-if ! alone true; then
-  say "skipping the remaining checks: creating namespaces needs root or subordinate user IDs"
-  exit 3
-fi
-step "running the tour with three brokers"
-alone tour "$(basename "$(tree)")" || fail "the tour failed" # gq exits with 3 too, which here means "skipped"
-if ! alone overlay; then
-  say "skipping the remaining checks: cannot mount an overlay of /"
-  exit 3
-fi
-if command -v dpkg > /dev/null; then
-  step "installing, running, removing and purging the Debian package"
-  alone deb "$(echo "$target"/gq_*.deb)" "$GQ_ROOT/dist/src/deb" || fail "the Debian package failed its check"
-fi
-if ! $SHORT; then
-  step "building examples/own-project against a temporary Maven repository"
-  cp -rs "$HOME/.m2/repository" "$WORK/repository" # its libraries are there already
-  rm -rf "$WORK/repository/io/gq" # installing must not write through these links
-  mvn="mvn -q -B -Dmaven.repo.local=$WORK/repository ${GQ_MVN_OPTS:-}"
-  $mvn -DskipTests -Djacoco.skip -pl sdk,bom,junit,integrations/opentelemetry,integrations/spring-boot -am install || fail "the SDK cannot be installed"
-  cp -R examples/own-project "$WORK/own-project"
-  (cd "$WORK/own-project" && $mvn verify) || fail "examples/own-project failed"
-  step "building the project shown in docs/start/install.md"
-  mkdir -p "$WORK/documented/src/test/java"
-  code_block() { awk -v start='```'"$1" '/^```/ { inside = ($0 == start); next } inside' docs/start/install.md; }
-  code_block xml > "$WORK/documented/pom.xml"
-  code_block java > "$WORK/documented/src/test/java/OrdersTest.java"
-  (cd "$WORK/documented" && $mvn test && grep -q '^Tests run: 1,' target/surefire-reports/OrdersTest.txt) || fail "the test in docs/start/install.md failed or did not run"
-fi
-if [ "$(id -u)" != 0 ] || ! command -v buildah > /dev/null || ! command -v runc > /dev/null; then
-  say "skipping the container image: the check needs root, Buildah and runc"
-  exit 3
-fi
-step "building and running the container image"
-mkdir "$WORK/container"
-alone "$GQ_ROOT/dist/check/container.sh" "$(tree)" "$WORK/container" "$SHORT" || fail "the container image failed its check"
-if $SHORT; then
-  say "The short form omits the example projects, the Debian package's class archive, the image's training run and other build contexts, and load on the containers."
-fi
-step "passed"
+exec dist/check/packages.sh "$SHORT" "$KEEP"

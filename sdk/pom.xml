@@ -4,12 +4,17 @@
   <parent>
     <groupId>io.gq</groupId>
     <artifactId>gq-parent</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>${revision}${changelist}</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>gq-client</artifactId>
   <name>gq-client</name>
   <description>Java SDK: producer, consumer, admin. Protobuf, gRPC and Guava are shaded</description>
+  <properties>
+    <gq.internal>false</gq.internal>
+    <flatten.mode>oss</flatten.mode>
+    <flatten.phase>package</flatten.phase>
+  </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId></dependency>
     <!-- What stays outside of the jar: interfaces that a program shares with its libraries, and code in C that cannot be renamed. -->
@@ -96,6 +101,8 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Listed here so that it runs after the shading, which removes the bundled dependencies from the POM. -->
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
@@ -122,17 +129,12 @@
             <executions>
               <execution>
                 <id>api</id>
-                <phase>package</phase>
-                <goals><goal>jar</goal></goals>
                 <configuration>
-                  <sourcepath>${project.basedir}/../client/src/main/java:${project.basedir}/../core/src/main/java</sourcepath>
+                  <sourcepath>${project.basedir}/../client/src/main/java:${project.basedir}/../core/src/main/java:${project.basedir}/../core/target/generated-sources/java-templates</sourcepath>
                   <subpackages>io.gq.client:io.gq.core</subpackages>
                   <excludePackageNames>io.gq.client.internal:io.gq.client.admin.internal</excludePackageNames>
                   <doctitle>gq ${project.version}</doctitle>
                   <windowtitle>gq ${project.version}</windowtitle>
-                  <doclint>all,-missing</doclint>
-                  <notimestamp>true</notimestamp>
-                  <detectJavaApiLink>false</detectJavaApiLink>
                   <additionalDependencies>
                     <additionalDependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></additionalDependency>
                     <additionalDependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></additionalDependency>
@@ -141,6 +143,12 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <!-- Every build assembles this module's sources. -->
+            <executions><execution><id>sources</id><phase>none</phase></execution></executions>
           </plugin>
         </plugins>
       </build>

@@ -65,6 +65,20 @@ from_maven() {
   mvn -q -B -f "$2" "${@:3}" dependency:copy-dependencies -DincludeScope=runtime "-DoutputDirectory=$1"
 }
 
+# Prints the version of this clone, such as 1.2.0 or 1.2.0-SNAPSHOT.
+project_version() { sed -n -E 's#^ *<(revision|changelist)>(.*)</.*#\2#p' "$GQ_ROOT/pom.xml" | tr -d '\n'; }
+
+GQ_PLATFORMS=(linux-x86_64 linux-aarch_64 osx-x86_64 osx-aarch_64)
+
+own_platform() {
+  local system=linux processor=x86_64
+  [ "$(uname -s)" != Darwin ] || system=osx
+  case $(uname -m) in aarch64 | arm64) processor=aarch_64 ;; esac
+  echo "$system-$processor"
+}
+
+require_platform() { [[ " ${GQ_PLATFORMS[*]} " == *" $1 "* ]] || usage_error "--platform: ${1:-''} (expected: one of ${GQ_PLATFORMS[*]})"; }
+
 kafka_version() { sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$GQ_ROOT/pom.xml"; }
 
 # Kafka's server, command-line tools and Java client.
@@ -75,6 +89,9 @@ python_environment() { cached python "$GQ_ROOT/tools/python-packages.txt" from_c
 
 # Helm, kubectl, yq and a Kubernetes control plane.
 kubernetes_tools() { cached kubernetes "$GQ_ROOT/tools/kubernetes-packages.txt" from_conda; }
+
+# Helm, and Python with the wheel's build backend.
+release_tools() { cached release "$GQ_ROOT/tools/release-packages.txt" from_conda; }
 
 # install_node_modules [folder]: installs the tools of its package.json, by default the project's, unless they are current.
 # shellcheck disable=SC2120  # the folder is optional

@@ -15,8 +15,8 @@
 #   role=build      It builds what the others use, so it precedes any selection outside CI, and is never resumed.
 
 # Maven skips the dependants of a module that fails, so failed tests are ignored and found in the output instead. After the first build,
-# only stale files are compiled, and the archives, which have no tests, are left alone.
-again='-Dmaven.test.failure.ignore -Dmaven.compiler.useIncrementalCompilation=false -pl !dist'
+# only stale files are compiled.
+again='-Dmaven.test.failure.ignore -Dmaven.compiler.useIncrementalCompilation=false'
 failed_tests='^\[ERROR\] (Tests run:|.*individual test results)'
 chaos='. tools/lib.sh && claim_offset && scripts/chaos.sh --port-offset "$OFFSET" --seed 1 --out "$CHECK_DIR/cells"'
 omitted_faults='^- [^ ]+, not run: |running it again'

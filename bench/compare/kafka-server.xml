@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.gq</groupId>
   <artifactId>gq-bench-kafka-server</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>1</version>
   <packaging>pom</packaging>
   <dependencies>
     <!-- The script passes kafka.version from the root pom.xml. -->

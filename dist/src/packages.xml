@@ -29,6 +29,7 @@
         <include>rolling-restart.sh</include>
         <include>failover-drill.sh</include>
         <include>jobs-demo.sh</include>
+        <include>library.sh</include>
         <include>make-certificates.sh</include>
         <include>train-broker.sh</include>
       </includes>
@@ -98,6 +99,18 @@
       <outputDirectory>licenses</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
+    <fileSet>
+      <directory>../integrations/python/target</directory>
+      <outputDirectory>libraries</outputDirectory>
+      <includes><include>gq_jobs-${revision}-*.whl</include></includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../integrations/node/target</directory>
+      <outputDirectory>libraries</outputDirectory>
+      <includes><include>gq-jobs-${revision}.tgz</include></includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
   </fileSets>
   <files>
     <file><source>../LICENSE</source><fileMode>0644</fileMode></file>
@@ -107,6 +120,15 @@
     <file><source>../ARCHITECTURE.md</source><fileMode>0644</fileMode></file>
     <file><source>${project.build.directory}/version</source><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></file>
     <file><source>${rocksdb.jar}</source><outputDirectory>lib/lib</outputDirectory><fileMode>0644</fileMode></file>
+    <!-- gq-junit is left out: it holds a second broker, and would almost double the size. -->
+    <file><source>../bom/target/gq-bom-${project.version}.pom</source><outputDirectory>libraries</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../sdk/target/gq-client-${project.version}.pom</source><outputDirectory>libraries</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../sdk/target/gq-client-${project.version}.jar</source><outputDirectory>libraries</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../sdk/target/gq-client-${project.version}-sources.jar</source><outputDirectory>libraries</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../integrations/opentelemetry/target/gq-opentelemetry-${project.version}.pom</source><outputDirectory>libraries</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../integrations/opentelemetry/target/gq-opentelemetry-${project.version}.jar</source><outputDirectory>libraries</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../integrations/spring-boot/target/gq-spring-boot-starter-${project.version}.pom</source><outputDirectory>libraries</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../integrations/spring-boot/target/gq-spring-boot-starter-${project.version}.jar</source><outputDirectory>libraries</outputDirectory><fileMode>0644</fileMode></file>
   </files>
   <dependencySets>
     <dependencySet>

@@ -4,13 +4,16 @@
   <parent>
     <groupId>io.gq</groupId>
     <artifactId>gq-parent</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>${revision}${changelist}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>gq-opentelemetry</artifactId>
   <name>gq-opentelemetry</name>
   <description>OpenTelemetry tracing for the Java SDK</description>
   <properties>
+    <gq.internal>false</gq.internal>
+    <flatten.mode>oss</flatten.mode>
+    <flatten.phase>package</flatten.phase>
     <opentelemetry.version>1.66.0</opentelemetry.version>
   </properties>
   <dependencies>

@@ -4,13 +4,16 @@
   <parent>
     <groupId>io.gq</groupId>
     <artifactId>gq-parent</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>${revision}${changelist}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>gq-spring-boot-starter</artifactId>
   <name>gq-spring-boot-starter</name>
   <description>Background jobs for Spring Boot applications</description>
   <properties>
+    <gq.internal>false</gq.internal>
+    <flatten.mode>oss</flatten.mode>
+    <flatten.phase>package</flatten.phase>
     <!-- Spring's BOM is not imported, because it would also manage JUnit. The starter is built and tested with Spring Boot 3.5. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- For the classes that only Spring Boot 4 loads. docs/tutorials/jobs-spring.md names this version too, and check.sh runs it with both. -->

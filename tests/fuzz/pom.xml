@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.gq</groupId>
     <artifactId>gq-parent</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>${revision}${changelist}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>gq-tests-fuzz</artifactId>

@@ -6,5 +6,6 @@
   <fileSets>
     <fileSet><directory>../client/src/main/java</directory><outputDirectory>/</outputDirectory></fileSet>
     <fileSet><directory>../core/src/main/java</directory><outputDirectory>/</outputDirectory></fileSet>
+    <fileSet><directory>../core/target/generated-sources/java-templates</directory><outputDirectory>/</outputDirectory></fileSet>
   </fileSets>
 </assembly>

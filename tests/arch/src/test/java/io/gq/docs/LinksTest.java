@@ -31,7 +31,6 @@ class LinksTest {
 
     @Test
     void shouldTellTheVersionOfTheBuild() {
-        assertThat(Words.read("pom.xml")).contains("<version>" + Version.NUMBER + "-SNAPSHOT</version>");
         assertThat(Words.read("CHANGELOG.md")).contains("\n## " + Version.NUMBER);
     }
 
