@@ -81,6 +81,31 @@ require_platform() { [[ " ${GQ_PLATFORMS[*]} " == *" $1 "* ]] || usage_error "--
 
 kafka_version() { sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$GQ_ROOT/pom.xml"; }
 
+# The repository that Maven uses, after its settings and the environment.
+local_repository() { (cd / || exit; mvn -X -B -o validate || true) | sed -n 's/.*Using local repository at //p'; }
+
+# link_all_but <name> <from> <to>
+link_all_but() {
+  local entry
+  mkdir "$3"
+  for entry in "$2"/*; do
+    if [ -e "$entry" ] && [ "${entry##*/}" != "$1" ]; then ln -s "$entry" "$3"; fi
+  done
+}
+
+# private_repository <new folder>: makes Maven use it from now on. It shares every library but gq's own with the user's repository.
+private_repository() {
+  local own
+  own=$(local_repository)
+  [ -d "$own" ] || fail "cannot find the local Maven repository"
+  # Whole folders are linked, so that downloads are kept for the next run.
+  link_all_but io "$own" "$1"
+  link_all_but gq "$own/io" "$1/io"
+  # The libraries have other paths in this repository, for which Maven would compile every module again.
+  export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.repo.local=$1 -Dmaven.compiler.useIncrementalCompilation=false"
+  [ "$(local_repository)" = "$1" ] || fail "Maven ignores the repository in MAVEN_OPTS; check ~/.mavenrc and MAVEN_ARGS"
+}
+
 # Kafka's server, command-line tools and Java client.
 kafka_jars() { cached kafka "$GQ_ROOT/bench/compare/kafka-server.xml" from_maven "-Dkafka.version=$(kafka_version)"; }
 

@@ -4,7 +4,7 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 case ${1:-} in
   '') ;;
-  -h | --help) printf 'usage: lint.sh\n\nChecks the format and lint rules of all Java, shell, JavaScript and Python files. It takes minutes; precommit.sh checks only what changed.\n'; exit 0 ;;
+  -h | --help) printf 'usage: lint.sh\n\nChecks the format and lint rules of all Java, shell, JavaScript and Python files and the workflows, and the copies of the version. It takes minutes; precommit.sh checks only what changed.\n'; exit 0 ;;
   *) usage_error "$1: unknown option" ;;
 esac
 cd "$GQ_ROOT"
@@ -15,4 +15,6 @@ mvn -B -f tests/amqp/spring test-compile -Pchecks || failed+=("Java in tests/amq
 tools/lint-js.sh || failed+=(JavaScript)
 tools/lint-python.sh || failed+=(Python)
 tools/lint-shell.sh || failed+=(shell)
+tools/lint-workflows.sh || failed+=(workflows)
+tools/set-version.sh --check || failed+=(version)
 [ ${#failed[@]} -eq 0 ] || fail "these checks failed: ${failed[*]}"

@@ -52,6 +52,7 @@ check scale tests/scale/check.sh short=--short
 check tutorials tests/manual/check-tutorials.sh limit=900 needs=micromamba,curl,jq,kcat,openssl
 check runbook tests/manual/check-runbook.sh limit=900
 check spring integrations/spring-boot/check.sh limit=1800
+check release dist/check-release.sh short=--short needs=micromamba,npm,buildah,jq
 check security tests/security/check.sh short=--short needs=curl,jq,kcat,openssl
 check oidc tests/oidc/check.sh short=--short needs=micromamba,npm,curl,jq,openssl
 check backup tests/backup/check.sh short=--short needs=micromamba,jq

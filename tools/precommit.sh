@@ -14,6 +14,7 @@ Formats and checks the files that are new or differ from COMMIT (default: HEAD).
   Shell                    Runs ShellCheck on the files.
   JavaScript, TypeScript   Runs tools/lint-js.sh --fix.
   Python                   Runs tools/lint-python.sh --fix.
+  GitHub Actions           Runs tools/lint-workflows.sh.
   Markdown                 Runs the tests of the manual, except those of the generated references.
 
 Exit codes: 0 all checks passed; 1 one failed; 2 usage error.
@@ -28,11 +29,12 @@ esac
 base=${1:-HEAD}
 git rev-parse -q --verify "$base^{commit}" > /dev/null || usage_error "$base: no such commit"
 
-files=() java=() modules=() js=false python=false manual=false
+files=() java=() modules=() js=false python=false workflows=false manual=false
 while IFS= read -r -d '' file; do
   case $file in
     *.js | *.mjs | *.ts | *.css | *.json | */openapi.yaml) js=true ;;
     *.py | *pyproject.toml) python=true ;;
+    .github/*) workflows=true ;;
     *.md) manual=true ;;
   esac
   [ -f "$file" ] || continue
@@ -72,6 +74,7 @@ fi
 if [ ${#files[@]} -gt 0 ]; then step shell tools/lint-shell.sh "${files[@]}"; fi
 if $js; then step JavaScript tools/lint-js.sh --fix; fi
 if $python; then step Python tools/lint-python.sh --fix; fi
+if $workflows; then step workflows tools/lint-workflows.sh; fi
 if $manual; then step "the manual" check_manual; fi
 [ ${#failed[@]} -eq 0 ] || fail "these checks failed: ${failed[*]}"
 say "The changed files passed in $SECONDS s."

@@ -2,7 +2,7 @@
 # usage: packages.sh SHORT KEEP
 # Tests the packages in dist/target, for scripts/package.sh --check. Both arguments are true or false.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/../../scripts/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../../tools/lib.sh"
 SHORT=$1 KEEP=$2
 cd "$GQ_ROOT"
 target=$GQ_ROOT/dist/target
@@ -144,6 +144,12 @@ step "checking that every bundled library has a license entry"
 licensed=$(sed -n 's/^|.*| \(.*\) |$/\1/p' "$(tree)/licenses/README.md" | tr ',;' '\n' | awk '{ print "^" $1 "-" }')
 unlisted=$(find "$(tree)/lib" -name '*.jar' ! -name 'gq-*' -printf '%f\n' | grep -v -e "$licensed" || true)
 [ -z "$unlisted" ] || fail "dist/src/licenses/README.md does not list: $unlisted"
+step "checking that the archive has the SDK and the job libraries"
+for library in python node java; do
+  "$WORK/my folder/$(basename "$(tree)")"/scripts/library.sh "$library" | tr : '\n' | while IFS= read -r file; do
+    [[ -s $file && $file == "$WORK/my folder"/* ]] || fail "library.sh $library: $file (expected: a file of the archive)"
+  done
+done
 step "checking the links of the packaged documentation"
 dist/check/links.sh "$WORK/my folder"/gq-*
 if command -v dpkg-deb > /dev/null; then
@@ -166,10 +172,9 @@ if command -v dpkg > /dev/null; then
 fi
 if ! $SHORT; then
   step "building examples/own-project against a temporary Maven repository"
-  cp -rs "$HOME/.m2/repository" "$WORK/repository" # its libraries are there already
-  rm -rf "$WORK/repository/io/gq" # installing must not write through these links
-  mvn="mvn -q -B -Dmaven.repo.local=$WORK/repository ${GQ_MVN_OPTS:-}"
-  $mvn -DskipTests -Djacoco.skip -pl sdk,bom,junit,integrations/opentelemetry,integrations/spring-boot -am install || fail "the SDK cannot be installed"
+  private_repository "$WORK/repository"
+  mvn="mvn -q -B ${GQ_MVN_OPTS:-}"
+  scripts/library.sh maven
   cp -R examples/own-project "$WORK/own-project"
   (cd "$WORK/own-project" && $mvn verify) || fail "examples/own-project failed"
   step "building the project shown in docs/start/install.md"

@@ -21,30 +21,9 @@ esac
 command -v mvn > /dev/null || fail "mvn is not on the PATH; install Maven"
 build_missing
 
-# The repository that Maven uses, after its settings and the environment.
-local_repository() {
-  mvn -X -o -f "$GQ_ROOT/bom" validate | sed -n 's/.*Using local repository at //p'
-}
-
-# link_all_but <name> <from> <to>
-link_all_but() {
-  local entry
-  mkdir "$3"
-  for entry in "$2"/*; do
-    if [ -e "$entry" ] && [ "${entry##*/}" != "$1" ]; then ln -s "$entry" "$3"; fi
-  done
-}
-
-own=$(local_repository)
-[ -d "$own" ] || fail "cannot find the local Maven repository"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-# Whole folders are linked, so that the libraries which the tutorial downloads are kept for the next run.
-link_all_but io "$own" "$work/repository"
-link_all_but gq "$own/io" "$work/repository/io"
-# The libraries have other paths in this repository, for which Maven would compile every module again.
-export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.repo.local=$work/repository -Dmaven.compiler.useIncrementalCompilation=false"
-[ "$(local_repository)" = "$work/repository" ] || fail "Maven ignores the repository in MAVEN_OPTS; check ~/.mavenrc and MAVEN_ARGS"
+private_repository "$work/repository"
 
 pom_property() { sed -n "s|.*<$1>\(.*\)</$1>.*|\1|p" "$GQ_ROOT/integrations/spring-boot/pom.xml"; }
 

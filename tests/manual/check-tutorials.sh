@@ -8,7 +8,7 @@ usage() {
 usage: tests/manual/check-tutorials.sh [quickstart | streams | queues | secure-local-cluster | workflows]...
 
 Runs these pages of the manual with run-tutorial.sh, by default all five. Needs a JDK, curl, jq, kcat and openssl.
-The first run of workflows installs Python with micromamba.
+The first run of workflows installs Python with micromamba. To use a package instead of the clone, set GQ_INSTALLATION to its directory.
 
 The pages use gq's default ports, so each runs in its own network namespace. If this machine provides none, they run directly, and
 those ports must be free.
@@ -32,11 +32,8 @@ for tool in java curl jq kcat openssl; do
 done
 
 cd "$GQ_ROOT"
-build_missing
-if ! compgen -G 'sdk/target/gq-client-*.jar' > /dev/null; then
-  say "building the SDK ..."
-  mvn -q -B -DskipTests -pl sdk -am package || fail "the build failed"
-fi
+# This builds what is missing, which cannot be done in the namespace.
+"${GQ_INSTALLATION:-.}/scripts/library.sh" java > /dev/null
 
 isolated=(unshare --net)
 [ "$(id -u)" = 0 ] || isolated+=(--user --map-root-user)

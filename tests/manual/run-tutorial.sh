@@ -14,6 +14,7 @@ Takes the page's code blocks in order. Needs a built gq, and whatever the tutori
   A text block                                lists lines that the previous sh block must have printed; ... matches any text.
 
 gq and gq-admin are on the PATH, GQ_HOME is this clone, and GQ_BOOTSTRAP and GQ_HTTP_URL name the broker.
+To use a package instead of the clone, set GQ_INSTALLATION to its directory.
 Without PORT_OFFSET, the broker uses free ports.
 U
 }
@@ -64,10 +65,11 @@ printed() {
   done
 }
 
+home=${GQ_INSTALLATION:-$GQ_ROOT}
 work=$(mktemp -d)
 mkdir "$work/project" "$work/outputs"
 touch "$work/broker.log"
-"$GQ_ROOT/bin/gq" dev --dir "$work/data" --port-offset "$OFFSET" > "$work/broker.log" 2>&1 &
+"$home/bin/gq" dev --dir "$work/data" --port-offset "$OFFSET" > "$work/broker.log" 2>&1 &
 broker=$! steps=
 # shellcheck disable=SC2317  # called by the trap
 cleanup() {
@@ -91,7 +93,7 @@ done
 { declare -f printed; translate; } > "$work/steps.sh"
 cd "$work/project"
 set -m # gives the steps a process group, so that the workers which they leave running can be stopped
-PATH=$GQ_ROOT/bin:$PATH GQ_HOME=$GQ_ROOT GQ_HTTP_URL=$url GQ_BOOTSTRAP=127.0.0.1:$((9092 + OFFSET)) OUTPUTS=$work/outputs \
+PATH=$home/bin:$PATH GQ_HOME=$home GQ_HTTP_URL=$url GQ_BOOTSTRAP=127.0.0.1:$((9092 + OFFSET)) OUTPUTS=$work/outputs \
   timeout --foreground 600 bash -e -o pipefail "$work/steps.sh" < /dev/null &
 steps=$!
 set +m
