@@ -57,7 +57,7 @@
   <properties>
     <!-- The only source of the version. Change it with tools/set-version.sh, which updates the files that have to repeat it. -->
     <revision>0.5.0</revision>
-    <changelist>-SNAPSHOT</changelist>
+    <changelist></changelist>
     <!-- The repository's address in the published POMs, from scripts/release.sh. -->
     <gq.url/>
     <!-- The time of every entry in a jar, so that two builds give the same bytes. -->

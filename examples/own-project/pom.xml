@@ -11,7 +11,7 @@
   </properties>
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>io.gq</groupId><artifactId>gq-bom</artifactId><version>0.5.0-SNAPSHOT</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.gq</groupId><artifactId>gq-bom</artifactId><version>0.5.0</version><type>pom</type><scope>import</scope></dependency>
     </dependencies>
   </dependencyManagement>
   <dependencies>
