@@ -23,13 +23,15 @@ describe('the code of the guides', { concurrency: 4 }, () => {
 
   test('runs jobs', async () => {
     const program = resolve('guide.mjs');
-    const last = "await (await queue.enqueue('reminder', 'ada', { id: 'mail-2' })).result(); await queue.close();";
+    const last = `await queue.job('invoice-1').result();
+      await (await queue.enqueue('reminder', 'ada', { id: 'mail-3' })).result();
+      await queue.close();`;
     await writeFile(program, `const send = (name) => 'sent to ' + name;\n${await code('jobs.md')}${last}`);
 
     const env = { ...process.env, GQ_HTTP_URL: URL };
     const { stdout } = await promisify(execFile)(process.execPath, [program], { env });
 
-    assert.match(stdout, /^sent to ada\nstarting mail-2$/m);
+    assert.match(stdout, /^Welcome, ada!\nscheduled\nstarting mail-3$/m);
   });
 
   test('runs workflows', async (t) => {
@@ -37,19 +39,20 @@ describe('the code of the guides', { concurrency: 4 }, () => {
     queue.work({ pack: () => undefined });
     await follow('workflows.md', { queue, charge: String, send: (name: string) => name.toUpperCase() });
     const order = await queue.enqueue('order', ['book', 'pen']);
-    const trial = await queue.enqueue('trial', 'ada');
+    const trial = queue.job('trial-ada');
+    const newsletter = await queue.enqueue('newsletter', ['ada', 'grace']);
 
     await order.signal('approval');
     await waitingFor(trial, 'trial');
-    await trial.signal('purchase');
     await trial.runNow();
 
-    assert.deepEqual([await order.result(), await trial.result()], ['2 parcels', 'ADA']);
+    assert.deepEqual([await order.result(), await trial.result()], ['2 parcels', 'ADA@EXAMPLE.COM']);
+    await newsletter.result();
+    assert.equal((await newsletter.status())?.steps?.[0]?.value, 2);
   });
 
   test('completes a batch', async (t) => {
     const queue = await newQueue(t);
-    queue.work({ resize: () => undefined, publish: (job) => `${job.payload}: ${job.batchResult?.completed}` });
 
     await follow('job-batches.md', { queue });
 

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+import sys
+from types import ModuleType
 from typing import Any
 
 import pytest
@@ -22,37 +24,38 @@ def follow(page: str, app: gq.App, **names: object) -> None:
 
 def test_jobs(broker: Broker, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.setenv("GQ_HTTP_URL", broker.url)
-    names: dict[str, Any] = {"send": lambda name: f"sent to {name}"}
-    handler, enqueue, hooks, unit_test = blocks("jobs.md")
+    mails = ModuleType("mails")
+    monkeypatch.setitem(sys.modules, "mails", mails)
+    names: dict[str, Any] = vars(mails)
+    names["send"] = str
+    handler, enqueue, options, retries, lookup, settings, hooks, unit_test = blocks("jobs.md")
 
-    exec(handler + hooks, names)
-    with working(names["app"]):
-        exec(enqueue, names)
+    exec(handler + retries + hooks, names)
+    app = names["app"]
+    with working(app):
+        exec(enqueue + options + lookup + settings, names)
+        assert app.job("invoice-1").wait(PATIENCE).state == "completed"
     exec(unit_test, names)
 
-    assert {"starting mail-1", "sent to ada"} <= set(capsys.readouterr().out.splitlines())
+    assert {"starting mail-1", "Welcome, ada!", "scheduled"} <= set(capsys.readouterr().out.splitlines())
+    assert (app.job("mail-2").status().state, app.settings().max_attempts) == ("cancelled", 10)
 
 
 def test_workflows(app: gq.App) -> None:
     follow("workflows.md", app, charge=str, send=str.upper, pack=app.handler("pack")(lambda item: item))
-    order, trial = app.enqueue("order", ["book", "pen"]), app.enqueue("trial", "ada")
+    order, trial = app.enqueue("order", ["book", "pen"]), app.job("trial-ada")
+    newsletter = app.enqueue("newsletter", ["ada", "grace"])
 
     with working(app):
         order.signal("approval")
         Backend(app).waiting(trial, "trial")
-        trial.signal("purchase")
         trial.run_now()
 
-        assert (order.result(PATIENCE), trial.result(PATIENCE)) == ("2 parcels", "ADA")
+        assert (order.result(PATIENCE), trial.result(PATIENCE)) == ("2 parcels", "ADA@EXAMPLE.COM")
+        assert [step.value for step in newsletter.wait(PATIENCE).steps] == [2]
 
 
 def test_batches(app: gq.App) -> None:
-    @app.handler("publish")
-    def publish(album: str, job: gq.Job) -> str:
-        assert job.batch_result
-        return f"{album}: {job.batch_result.completed}"
-
-    app.handler("resize")(lambda file: file)
     follow("job-batches.md", app)
 
     with working(app):
