@@ -103,7 +103,7 @@ scenario('the search finds a guide before the design notes, and a setting by its
 scenario('a language stays selected in all tabs and on the next page', DESKTOP, async (page) => {
   await open(page, 'develop/jobs.html');
   const selected = page.getByRole('tab', { selected: true });
-  assert.deepEqual(await selected.allInnerTexts(), ['Python', 'Python', 'Python']);
+  assert.deepEqual([...new Set(await selected.allInnerTexts())], ['Python']);
 
   await page.getByRole('tab', { name: 'Node' }).first().click();
   await page.getByRole('tabpanel').getByText('new TestQueue()').waitFor();
@@ -121,6 +121,7 @@ scenario('a phone reaches a page through the menu', PHONE, async (page) => {
   await page.locator('.VPSidebar').getByRole('link', { name: 'Jobs', exact: true }).click();
   await page.getByRole('heading', { level: 1, name: 'Jobs' }).waitFor();
   await picture(page, 'phone-tabs');
+  await open(page, 'reference/jobs.html');
   await page.getByRole('table').first().scrollIntoViewIfNeeded();
   await picture(page, 'phone-table');
 });

@@ -33,6 +33,7 @@ class JavaSnippetsTest {
             import io.gq.client.schedule.*;
             import io.gq.client.transaction.*;
             import io.gq.core.QueueRange;
+            import io.gq.core.Rate;
             import io.gq.core.record.Compression;
             import java.nio.file.Path;
             import java.time.*;
@@ -41,6 +42,7 @@ class JavaSnippetsTest {
             abstract class Snippets {
                 GqClient client;
                 Producer producer;
+                JobQueue jobs;
                 boolean running;
 
                 abstract void process(ConsumedRecord record);
@@ -67,6 +69,7 @@ class JavaSnippetsTest {
                 "docs/develop/half-messages.md",
                 "docs/develop/job-batches.md",
                 "docs/develop/workflows.md",
+                "docs/develop/routing.md",
                 "docs/operate/deployment.md",
                 "docs/security/access.md",
                 "docs/security/tls.md"
