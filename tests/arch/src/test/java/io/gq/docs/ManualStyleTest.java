@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ManualStyleTest {
 
     private static final String UPGRADES = "docs/operate/upgrade.md";
+    private static final String VERSIONS = "docs/reference/versions.md";
     private static final String MONITORING = "docs/operate/monitoring.md";
 
     /** These repeat the code's own texts, which include those of the upgrade's command, settings and errors. */
@@ -42,7 +43,8 @@ class ManualStyleTest {
     }
 
     static Stream<String> pagesOfTheCurrentVersion() {
-        return Stream.concat(Stream.of("README.md"), userPages().filter(page -> !page.equals(UPGRADES)));
+        return Stream.concat(Stream.of("README.md"), userPages())
+                .filter(page -> !page.equals(UPGRADES) && !page.equals(VERSIONS));
     }
 
     /** A reader who starts with a tutorial or in docs/start may not have the launchers on the path yet. */
@@ -52,9 +54,9 @@ class ManualStyleTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("pagesOfTheCurrentVersion")
-    void shouldLeaveFeatureLevelsAndOlderVersionsToTheUpgradePage(String page) {
+    void shouldLeaveFeatureLevelsAndOlderVersionsToTheUpgradePages(String page) {
         assertThat(found(HISTORY, Words.read(page)))
-                .as("in %s; move it to %s", page, UPGRADES)
+                .as("in %s; move it to %s or %s", page, UPGRADES, VERSIONS)
                 .isEmpty();
     }
 
