@@ -42,7 +42,7 @@ show_old_faults() {
   passed "0.3.0: a rolling update stops gq-3 while gq-1 is unready"
 }
 
-# Follows docs/operate/upgrade.md on an installation that was scaled with kubectl.
+# Follows docs/reference/versions.md on an installation that was scaled with kubectl.
 upgrade_manifests() {
   quietly kubectl scale statefulset gq --replicas=5
   await "five brokers" settled 5

@@ -109,7 +109,7 @@ public final class ConnectionOptions {
         return given;
     }
 
-    /** Applies the precedence that docs/operate/cli.md describes. A profile's settings are used only together with its brokers. */
+    /** Applies the precedence in docs/reference/cli-conventions.md. A profile's settings are used only together with its brokers. */
     public Connection resolve(Map<String, String> environment) {
         if (profile != null) {
             if (bootstrap != null) {
