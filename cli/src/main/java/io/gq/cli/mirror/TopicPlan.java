@@ -36,6 +36,13 @@ record TopicPlan(
             "The queues, jobs, delayed records, schedules, half messages and routes of a gq source"
                     + " are not copied. To keep them, restore a backup instead.";
 
+    /** The default of Karapace and of Confluent's schema registry. */
+    private static final String SCHEMAS = "_schemas";
+
+    private static final String SCHEMAS_NOT_COPIED = "The source has the topic " + SCHEMAS + ", which is not selected."
+            + " Records contain only the ids of the schemas in it, and a new registry would assign those ids to other schemas."
+            + " Unless the registry stays on the source, select " + SCHEMAS + " too.";
+
     enum Action {
         CREATE,
         RESUME,
@@ -104,7 +111,20 @@ record TopicPlan(
                         plan.pending() && CopySettings.isGq(plan.sourceTopic().settings()))) {
             clusters.notice(STATE_NOT_COPIED);
         }
+        if (omitsSchemas(clusters)) {
+            clusters.notice(SCHEMAS_NOT_COPIED);
+        }
         return plans;
+    }
+
+    /** A copy from another run counts, because topics can be moved in stages. A topic that only has the same name does not. */
+    private static boolean omitsSchemas(Clusters clusters) {
+        if (clusters.options().topicPattern().test(SCHEMAS)
+                || !clusters.source().topicNames().contains(SCHEMAS)) {
+            return false;
+        }
+        TopicDescription target = clusters.targetTopics().get(SCHEMAS);
+        return target == null || !Origin.isFrom(clusters.source().clusterId(), target);
     }
 
     private Optional<String> warning() {

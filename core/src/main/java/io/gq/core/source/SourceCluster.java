@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -73,6 +74,9 @@ public interface SourceCluster extends AutoCloseable {
      * @throws io.gq.core.BrokerException CLUSTER_MISMATCH if another cluster has taken over the address
      */
     List<Topic> topics(Predicate<String> selected);
+
+    /** Returns the names of the topics that the login may describe, without internal ones. It needs no other permission. */
+    Set<String> topicNames();
 
     /** Returns the ids of those topics that exist. */
     Map<String, String> topicIds(Collection<String> names);

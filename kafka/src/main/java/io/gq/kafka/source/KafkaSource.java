@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -64,12 +65,7 @@ final class KafkaSource implements SourceCluster {
     @Override
     public List<Topic> topics(Predicate<String> selected) {
         requireSameCluster();
-        List<String> names = await(
-                        "list the source's topics", admin.listTopics().names())
-                .stream()
-                .filter(selected)
-                .sorted()
-                .toList();
+        List<String> names = topicNames().stream().filter(selected).sorted().toList();
         var descriptions = admin.describeTopics(names).topicNameValues();
         var configs = admin.describeConfigs(
                         names.stream().map(KafkaSource::resource).toList())
@@ -85,6 +81,11 @@ final class KafkaSource implements SourceCluster {
             }
         }
         return topics;
+    }
+
+    @Override
+    public Set<String> topicNames() {
+        return await("list the source's topics", admin.listTopics().names());
     }
 
     /** After a failover or a restore, the address can lead to another cluster, whose topics have the same names. */

@@ -115,6 +115,38 @@ class MirrorTest {
     }
 
     @Test
+    void shouldWarnUntilTheTopicOfASchemaRegistryIsCopied() {
+        String warning = "The source has the topic _schemas, which is not selected.";
+        create("avro", Map.of());
+        assertThat(succeeds("import-kafka --topics avro --dry-run")).doesNotContain("_schemas");
+        create("_schemas", Map.of("cleanup_policy", "compact"));
+        try {
+            assertThat(succeeds("import-kafka --topics avro --dry-run")).containsOnlyOnce(warning);
+            assertThat(succeeds("import-kafka --topics avro,_schemas --exclude _.* --dry-run"))
+                    .contains(warning);
+            assertThat(succeeds("import-kafka --topics avro,_schemas --dry-run"))
+                    .doesNotContain(warning);
+            Tool.Run json = Tool.GQ_ADMIN.run(copying("import-kafka --topics avro --dry-run -o json"));
+            assertThat(json.err()).containsPattern("\\{\"notice\": ?\"" + warning);
+            assertThat(json.out()).doesNotContain(warning);
+            try (RunningMirror mirror = follow("avro", "")) {
+                mirror.awaitOutput("(?s)" + warning + ".*1 mirroring");
+            }
+            assertThat(succeeds("promote --topics avro")).containsOnlyOnce(warning);
+
+            // A new registry has created a topic of its own, whose ids mean other schemas.
+            west.admin().createTopic(NewTopic.of("_schemas", 1, 1));
+            assertThat(succeeds("import-kafka --topics avro")).containsOnlyOnce(warning);
+            west.admin().deleteTopic("_schemas");
+
+            succeeds("import-kafka --topics _schemas");
+            assertThat(succeeds("import-kafka --topics avro")).doesNotContain(warning);
+        } finally {
+            east.admin().deleteTopic("_schemas");
+        }
+    }
+
+    @Test
     void shouldReportTheSameBoundaryAfterProducersHaveWrittenBeyondIt() {
         create("lost", Map.of());
         write(east, "lost", "k", "mirrored");
