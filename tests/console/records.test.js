@@ -125,3 +125,24 @@ scenario('binary values are shown as hex, escaped text or Base64', async () => {
   await fill({ 'Value format': 'Base64' }, page);
   await see(Buffer.from('\0\x06Zoë\\x00').toString('base64'));
 });
+
+scenario('a schema id is shown for a key and a value, and JSON after it is indented', async () => {
+  // The id 200 makes the value invalid as UTF-8.
+  const value = Buffer.concat([Buffer.from('00000000c8', 'hex'), Buffer.from('{"id":9007199254740993}')]);
+  const key = '\0\0\0\0\x07\x0cframed';
+  await produce(topic, { key, value_base64: value.toString('base64') });
+  await open(`topics/${topic}?key=${encodeURIComponent(key)}`);
+  await seeColumn('Messages', 'Key', [String.raw`possibly schema id 7 escaped \x00\x00\x00\x00\x07\x0cframed`]);
+  await seeColumn('Messages', 'Value', ['schema id 200 {"id":9007199254740993}']);
+  await row('framed').getByRole('link').click();
+  await see('Timestamp (ms)');
+  await see('possibly schema id 7');
+  await see('schema id 200');
+  assert.equal(await page.locator('pre').innerText(), '{\n  "id": 9007199254740993\n}');
+  await click('Copy');
+  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), '{"id":9007199254740993}');
+  const [download] = await Promise.all([page.waitForEvent('download'), click('Download')]);
+  assert.deepEqual(readFileSync(await download.path()), value);
+  await fill({ 'Value format': 'Hex' }, page);
+  await see('00 00 00 00 c8 7b');
+});

@@ -14,17 +14,18 @@ import {
   parseDuration,
 } from '#console/lib/format.js';
 import { indentJson } from '#console/lib/json.js';
+import { schemaOf } from '#console/ui/schema.js';
 import { shell } from './support/cluster.js';
 import { MARKUP, TRACEBACK } from './support/seed.js';
 
-test('the console is smaller than 175 KB with each file compressed separately', (t) => {
+test('the console is smaller than 180 KB with each file compressed separately', (t) => {
   const root = new URL('.', import.meta.resolve('#console/index.html'));
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((name) =>
     /\.(js|css|html|svg)$/.test(name),
   );
   const total = files.reduce((sum, name) => sum + gzipSync(readFileSync(new URL(name, root))).length, 0);
   t.diagnostic(`${total} bytes in ${files.length} files`);
-  assert.ok(files.includes('vendor/vendor.js') && total < 175 * 1024);
+  assert.ok(files.includes('vendor/vendor.js') && total < 180 * 1024);
 });
 
 test('indenting JSON changes only the whitespace between tokens', () => {
@@ -33,6 +34,27 @@ test('indenting JSON changes only the whitespace between tokens', () => {
     '{\n  "a": [\n    -0.10E+2,\n    {}\n  ],\n  "a": "\\\\\\", {"\n}',
   );
   assert.equal(indentJson('{"cut": "of'), undefined);
+});
+
+test('a schema id is not read from numbers or other binary data', () => {
+  /** @param {string} hex */
+  const read = (hex) => {
+    const data = Buffer.from(hex, 'hex');
+    return schemaOf({ encoding: 'base64', data: data.toString('base64'), size: data.length, truncated: false });
+  };
+  assert.deepEqual(read('00000186a1ff01'), { id: 100_001, json: undefined });
+  assert.deepEqual(read('0000000003'), { id: 3, json: undefined });
+  assert.deepEqual(read('00000000035b315d'), { id: 3, json: '[1]' });
+  assert.deepEqual(read('00000000035b22ff225d'), { id: 3, json: undefined });
+  const others = {
+    int: '0000002a',
+    'small long': '000000000000002a',
+    timestamp: '000001a3185c5000',
+    'id 0': '0000000000ff',
+    UTF16: '006800690021',
+    'other first byte': '0100000003ff',
+  };
+  for (const [name, hex] of Object.entries(others)) assert.equal(read(hex), undefined, name);
 });
 
 test('sizes are parsed as on the command line, and edited without rounding', () => {

@@ -4,8 +4,9 @@ import { component, html, signal, useMemo, useState } from '../vendor/vendor.js'
 import { button, Copy } from './buttons.js';
 import { base64, escaped, hasControls, hex, hexLines, octets } from './bytes.js';
 import { select } from './filters.js';
-import { code, muted } from './inline.js';
+import { badge, code, muted } from './inline.js';
 import { panel } from './layout.js';
+import { schemaOf } from './schema.js';
 
 const PREVIEW_CHARS = 4096;
 const COLORED_TOKENS_MAX = 20_000;
@@ -48,12 +49,23 @@ export const binaryFormatSelect = () =>
     setBinaryFormat,
   );
 
+/** @param {ReturnType<typeof schemaOf>} schema */
+const schemaBadge = (schema) =>
+  schema &&
+  html`<span title="The first five bytes have the format of a schema registry's id. The registry was not queried."
+    >${badge(`${schema.json ? 'schema' : 'possibly schema'} id ${schema.id}`)} </span>`;
+
 /** The start of stored bytes, for a table cell. @param {Api['Bytes'] | undefined} value */
 export function snippet(value, max = 300) {
   if (!value?.size) return muted(value ? 'empty' : 'null');
-  const format = isBinary(value) ? binaryFormat.value : hasControls(value.data) && 'Escaped';
-  const text = format ? encode(value, format) : value.data;
-  return [format && muted(`${format.toLowerCase()} `), code(text.length > max ? `${text.slice(0, max)}…` : text)];
+  const schema = schemaOf(value);
+  const format = !schema?.json && (isBinary(value) ? binaryFormat.value : hasControls(value.data) && 'Escaped');
+  const text = format ? encode(value, format) : (schema?.json ?? value.data);
+  return [
+    schemaBadge(schema),
+    format && muted(`${format.toLowerCase()} `),
+    code(text.length > max ? `${text.slice(0, max)}…` : text),
+  ];
 }
 
 /** @param {string} token @param {number} index @param {string[]} tokens */
@@ -84,13 +96,15 @@ const Viewer = component(
   ({ title, value }) => {
     const [chosen, setChosen] = useState('');
     const [all, setAll] = useState(false);
-    const json = useMemo(() => indentJson(value.data), [value.data]);
-    const binary = isBinary(value);
-    const formats = binary ? BINARY_FORMATS : ['JSON', 'Text', ...BINARY_FORMATS].slice(json ? 0 : 1);
+    const schema = useMemo(() => schemaOf(value), [value.data]);
+    const source = schema?.json ?? value.data;
+    const json = useMemo(() => indentJson(source), [source]);
+    const binary = isBinary(value) && !json;
+    const formats = [...(json ? ['JSON'] : []), ...(isBinary(value) ? [] : ['Text']), ...BINARY_FORMATS];
     const format = binary
       ? binaryFormat.value
       : chosen || (json ? 'JSON' : hasControls(value.data) ? 'Escaped' : 'Text');
-    const text = useMemo(() => encode(value, format), [value.data, format]);
+    const text = useMemo(() => (format === 'JSON' ? source : encode(value, format)), [value.data, format]);
     const cut = !all && value.size > PREVIEW_CHARS;
     const content = useMemo(() => {
       const tokens = format === 'Hex' ? hexLines(value) : (format === 'JSON' && json) || [text];
@@ -102,6 +116,7 @@ const Viewer = component(
       html`<pre class="padded ${format.toLowerCase()}" tabindex="0" role="group" aria-label=${title}>${content}</pre>
         ${cut && html`<footer>${button(`Show all ${bytes(value.size)}`, () => setAll(true))}</footer>`}`,
       [
+        schemaBadge(schema),
         select(`${title} format`, format, formats, binary ? setBinaryFormat : setChosen),
         Copy({ label: 'Copy', text }),
         button('Download', () => download(value, `${title.toLowerCase()}.bin`)),
