@@ -41,12 +41,15 @@ class NamesTest {
             "docs/migrate/from-rabbitmq.md", 1,
             "docs/migrate/from-sqs.md", 1);
 
-    /** Names of Ratis, the JVM and the system. */
+    /** Names of Ratis, Karapace, the JVM and the system. */
     private static final Set<String> FOREIGN = Set.of(
             "ActiveProcessorCount",
             "BufferedWriteChannel",
             "DeleteObject",
             "GetObject",
+            "KARAPACE_ADVERTISED_HOSTNAME",
+            "KARAPACE_CLIENT_ID",
+            "KARAPACE_HOST",
             "KillMode",
             "ListBucket",
             "MaxDirectMemorySize",
@@ -54,6 +57,7 @@ class NamesTest {
             "PutObject",
             "RaftServerImpl",
             "TruncateLog",
+            "master_available",
             "serverExecutor");
 
     private static final Set<String> WORDS = words();
