@@ -77,6 +77,7 @@
                     <pathelement location="${info.picocli:picocli:jar}"/>
                   </classpath>
                   <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <jvmarg value="-Duser.timezone=UTC"/> <!-- the times of the new entries -->
                   <arg value="${info.picocli:picocli:jar}"/>
                   <arg value="${project.build.directory}/${project.build.finalName}.jar"/>
                 </java>

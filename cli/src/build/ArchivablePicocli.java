@@ -3,6 +3,8 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileTime;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -23,10 +25,16 @@ final class ArchivablePicocli {
         try (FileSystem library = FileSystems.newFileSystem(Path.of(args[0]));
                 FileSystem cli = FileSystems.newFileSystem(Path.of(args[1]));
                 Stream<Path> files = Files.walk(library.getPath("picocli"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+            // The time of the jar's other entries, so that two builds give the same bytes.
+            FileTime time = Files.getLastModifiedTime(cli.getPath("META-INF/MANIFEST.MF"));
+            for (Path file : files.sorted().toList()) {
                 Path copy = cli.getPath(file.toString());
-                Files.createDirectories(copy.getParent());
-                Files.write(copy, asJava8(Files.readAllBytes(file)));
+                if (Files.isDirectory(file)) {
+                    Files.createDirectories(copy);
+                } else {
+                    Files.write(copy, asJava8(Files.readAllBytes(file)));
+                }
+                Files.getFileAttributeView(copy, BasicFileAttributeView.class).setTimes(time, time, time);
             }
         }
     }

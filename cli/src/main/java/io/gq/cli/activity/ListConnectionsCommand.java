@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "List clients' connections and the topics they write to.",
-            "Lists gRPC, Kafka, AMQP and REST connections to all brokers. Topics are not recorded for REST."
+            "Lists gRPC, Kafka, AMQP and REST connections to all brokers. Topics are not recorded for AMQP and REST."
         })
 @CommandHelp(
         subject = Subject.CLUSTER,

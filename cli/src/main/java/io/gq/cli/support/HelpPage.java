@@ -53,7 +53,8 @@ public record HelpPage(CommandSpec spec) {
 
     /** The option as it is typed, such as {@code --file=FILE}. */
     public static String usage(OptionSpec option) {
-        return option.longestName() + (option.arity().max() == 0 ? "" : "=" + option.paramLabel());
+        String name = option.negatable() ? "--[no-]" + option.longestName().substring(2) : option.longestName();
+        return name + (option.arity().max() == 0 ? "" : "=" + option.paramLabel());
     }
 
     public String summary() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A read-only view of the cluster from which topics are copied. It is thread-safe. Calls block, and fail with a {@link
@@ -75,8 +76,10 @@ public interface SourceCluster extends AutoCloseable {
      */
     List<Topic> topics(Predicate<String> selected);
 
-    /** Returns the names of the topics that the login may describe, without internal ones. It needs no other permission. */
-    Set<String> topicNames();
+    /** Returns the names of the topics that the login may describe, without internal ones. */
+    default Set<String> topicNames() {
+        return topics(name -> true).stream().map(Topic::name).collect(Collectors.toSet());
+    }
 
     /** Returns the ids of those topics that exist. */
     Map<String, String> topicIds(Collection<String> names);

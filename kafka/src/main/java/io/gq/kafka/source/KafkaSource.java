@@ -83,6 +83,7 @@ final class KafkaSource implements SourceCluster {
         return topics;
     }
 
+    /** Unlike {@link #topics}, this needs no permission for the topics' settings. */
     @Override
     public Set<String> topicNames() {
         return await("list the source's topics", admin.listTopics().names());
