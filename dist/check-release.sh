@@ -57,7 +57,7 @@ unzip -q "$release/gq-$version-maven.zip" -d "$work/repository"
 cp -R "$GQ_ROOT/examples/own-project" .
 (cd own-project && mvn -q -B verify) || fail "examples/own-project does not work with the Maven artifacts"
 
-image=$(buildah pull --quiet "docker-archive:$(echo "$release"/gq-*-image-*.tar.gz)")
+image=$(load_image "$release" "$work")
 container=$(buildah from --quiet --pull-never "$image")
 reported=$(buildah run --network none "$container" -- gq-broker --version) || true
 buildah rm "$container" > /dev/null

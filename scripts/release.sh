@@ -57,9 +57,9 @@ out=$(absolute "$out")
 
 umask 022
 work=$(mktemp -d "${TMPDIR:-/tmp}/gq-release.XXXXXX")
-files=$work/files own_images=()
+files=$work/files own_base=''
 cleanup() {
-  [ ${#own_images[@]} -eq 0 ] || buildah rmi "${own_images[@]}" > /dev/null 2>&1 || true
+  [ -z "$own_base" ] || buildah rmi "$own_base" > /dev/null 2>&1 || true
   rm -rf "$work"
 }
 trap cleanup EXIT
@@ -68,7 +68,7 @@ step() { say "[$SECONDS s] $*"; }
 prepare_base() {
   if [ "$base" = local ]; then
     base=localhost/gq-release-base-$$
-    own_images+=("$base")
+    own_base=$base
     dist/check/base-image.sh "$base"
   else
     # Unlike Docker, Buildah has no default registry.
@@ -78,16 +78,14 @@ prepare_base() {
 }
 
 build_image() {
-  local built=localhost/gq-release-$$
-  own_images+=("$built")
-  buildah build --quiet --pull-never --network none --format docker --build-arg "BASE=$base" --file docker/Dockerfile --tag "$built" \
+  local name=$image_name file=$files/gq-$version-image-$1.tar
+  # Docker reads a name without a registry as one of its default registry, and Buildah as one of localhost.
+  [[ $name == */* ]] || name=docker.io/library/$name
+  buildah build --quiet --pull-never --network none --format docker --build-arg "BASE=$base" --file docker/Dockerfile \
+    --tag "docker-archive:$file:$name:${version%-SNAPSHOT}" \
     --label "org.opencontainers.image.version=$version" --label "org.opencontainers.image.revision=$(git rev-parse HEAD)" \
     --label org.opencontainers.image.licenses=Apache-2.0 ${url:+--label "org.opencontainers.image.source=$url"} . > /dev/null
-  # Docker reads a name without a registry as one of its default registry, and Buildah as one of localhost.
-  local name=$image_name
-  [[ $name == */* ]] || name=docker.io/library/$name
-  buildah push --quiet "$built" "docker-archive:$files/gq-$version-image-$1.tar:$name:${version%-SNAPSHOT}"
-  gzip -1 --no-name "$files/gq-$version-image-$1.tar"
+  gzip -1 --no-name "$file"
 }
 
 # Has the layout of a Maven repository, which is also that of a bundle for Maven Central.

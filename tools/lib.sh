@@ -118,6 +118,12 @@ kubernetes_tools() { cached kubernetes "$GQ_ROOT/tools/kubernetes-packages.txt" 
 # Helm, and Python with the wheel's build backend.
 release_tools() { cached release "$GQ_ROOT/tools/release-packages.txt" from_conda; }
 
+# load_image <folder of a release> <temporary folder>: stores the release's image in Buildah, and prints its id. Buildah 1.28 cannot read it compressed.
+load_image() {
+  gzip --decompress --stdout "$1"/gq-*-image-*.tar.gz > "$2/image.tar"
+  buildah pull --quiet "docker-archive:$2/image.tar"
+}
+
 # install_node_modules [folder]: installs the tools of its package.json, by default the project's, unless they are current.
 # shellcheck disable=SC2120  # the folder is optional
 install_node_modules() {

@@ -55,7 +55,7 @@ to_registry() {
     fail "the chart uses another image; build the release with --image-name $REGISTRY/gq"
   export REGISTRY_AUTH_FILE=$work/auth.json HELM_REGISTRY_CONFIG=$work/auth.json
   buildah login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}" <<< "$REGISTRY_PASSWORD"
-  image=$(buildah pull --quiet "docker-archive:$(echo "gq-$version"-image-*.tar.gz)")
+  image=$(load_image . "$work")
   buildah push --quiet "$image" "docker://$REGISTRY/gq:$version"
   helm push "gq-$version.tgz" "oci://$REGISTRY/charts"
 }
