@@ -75,7 +75,7 @@ class LedPartitionsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        trio = new RaftTrio(servers, new GroupId(UUID.randomUUID()), RaftConfig.controller());
+        trio = new RaftTrio(servers, new GroupId(UUID.randomUUID()), RaftConfig.partitions());
     }
 
     @AfterAll
