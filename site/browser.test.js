@@ -94,6 +94,17 @@ scenario('the search finds a guide before the design notes, and a setting by its
   assert.match(String(await results.first().getAttribute('href')), /^\/manual\/develop\/queues\.html#dead-letters/);
   await picture(page, 'search');
 
+  for (const [query, first] of Object.entries({
+    queues: 'Develop › Queues',
+    'queue reference': 'Reference › Queue reference',
+    max_message_size: 'Reference › Configuration reference',
+    'GQ-2802': 'Reference › Errors',
+    'how do I retry a job': 'Retry a failed job',
+  })) {
+    await page.getByRole('searchbox').fill(query);
+    await results.first().locator('.titles').filter({ hasText: first }).waitFor();
+  }
+
   await page.getByRole('searchbox').fill('disk_reserve_bytes');
   await results.and(page.locator('[href*="reference/configuration.html"]')).first().click();
   await page.getByRole('cell', { name: 'storage.disk_reserve_bytes', exact: true }).waitFor();
@@ -124,4 +135,17 @@ scenario('a phone reaches a page through the menu', PHONE, async (page) => {
   await open(page, 'reference/jobs.html');
   await page.getByRole('table').first().scrollIntoViewIfNeeded();
   await picture(page, 'phone-table');
+});
+
+scenario('a phone shows every column of a wide table, with its heading', PHONE, async (page) => {
+  await open(page, 'reference/configuration.html');
+  const description = page.locator('td[data-label="Description"]').first();
+  await description.scrollIntoViewIfNeeded();
+  assert.ok(
+    await page
+      .locator('.vp-doc table')
+      .first()
+      .evaluate((table) => table.scrollWidth <= table.clientWidth),
+  );
+  await picture(page, 'phone-wide-table');
 });

@@ -3,12 +3,15 @@ import { slug } from 'github-slugger';
 import { defineConfig } from 'vitepress';
 import { tabsMarkdownPlugin } from 'vitepress-plugin-tabs';
 import { retargetLinks } from '../src/links.js';
-import { sidebar } from '../src/navigation.js';
+import { sectionOf, sidebar } from '../src/navigation.js';
 import { ROOT } from '../src/pages.js';
+import { MINI_SEARCH, withSection } from '../src/search.js';
 import { stage } from '../src/stage.js';
+import { labelCells } from '../src/tables.js';
 
 const base = process.env.GQ_SITE_BASE || '/';
 const repository = process.env.GQ_SITE_REPOSITORY ?? '';
+const navigation = sidebar();
 
 stage(join(ROOT, 'site/target/pages'));
 
@@ -28,7 +31,7 @@ export default defineConfig({
     attrs: { disable: true },
     anchor: { slugify: (heading) => slug(heading) },
     config(markdown) {
-      markdown.disable('emoji').use(retargetLinks, repository);
+      markdown.disable('emoji').use(retargetLinks, repository).use(labelCells);
       // @ts-expect-error: the plugin bundles the types of another version of markdown-it.
       markdown.use(tabsMarkdownPlugin);
       for (const rule of ['text', 'code_inline']) {
@@ -44,19 +47,15 @@ export default defineConfig({
       { text: 'Manual', link: '/contents' },
       { text: 'Commands', link: '/reference/cli' },
     ],
-    sidebar: sidebar(),
+    sidebar: navigation,
     outline: [2, 3],
     search: {
       provider: 'local',
       options: {
         detailedView: true,
-        miniSearch: {
-          searchOptions: {
-            combineWith: 'AND',
-            // The browser receives this function as text, so it can use nothing from this file.
-            boostDocument: (id) => (/\/internals\/|\/changelog\./.test(id) ? 0.3 : 1),
-          },
-        },
+        miniSearch: MINI_SEARCH,
+        _render: (source, env, markdown) =>
+          withSection(markdown.render(source, env), sectionOf(navigation, env.relativePath)),
       },
     },
   },
