@@ -37,8 +37,9 @@ export function retargetLinks(markdown, repository) {
         continue;
       }
       const close = inline.find((later, at) => at > index && later.type === 'link_close');
+      const path = inline[index + 1]?.content === target.file ? '' : `${target.file} `;
       Object.assign(token, { type: 'text', content: '' });
-      Object.assign(close ?? {}, { type: 'text', content: ` (${target.file} in the source)` });
+      Object.assign(close ?? {}, { type: 'text', content: ` (${path}in the source)` });
     }
   });
 }
