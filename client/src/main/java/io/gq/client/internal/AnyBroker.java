@@ -233,6 +233,10 @@ public final class AnyBroker {
 
         private void send(BrokerConnection connection) {
             long left = deadline - retries.nanoTime().getAsLong();
+            if (left <= 0) {
+                failed(tooLate(connection), uncertain);
+                return;
+            }
             Duration timeout = Duration.ofNanos(
                     Math.max(1_000_000, Math.min(left, limits.attempt().toNanos())));
             Futures.whenDone(Calls.unary(connection.channel(), method, request, timeout), (answer, failure) -> {
@@ -252,6 +256,18 @@ public final class AnyBroker {
                     failed(reason, reason.outcomeUnknown());
                 }
             });
+        }
+
+        private GqException tooLate(BrokerConnection connection) {
+            return new GqException(
+                    ErrorCode.TIMEOUT,
+                    method.getBareMethodName() + " at " + connection.address() + ": the timeout of "
+                            + limits.total().toMillis() + " ms ended before the request was sent",
+                    !uncertain,
+                    uncertain,
+                    uncertain ? ErrorCode.TIMEOUT.hint() : "connecting took too long; try again, or raise the timeout",
+                    Duration.ZERO,
+                    null);
         }
 
         /** A client that uses no topic may know only this broker, which can still name the others. */
