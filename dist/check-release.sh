@@ -49,6 +49,10 @@ grep -q '^preact-' listed || fail "the bill of materials lacks the console's lib
 python/bin/python -m pip install --quiet --no-index "$release"/*.whl
 [ "$(python/bin/gq-py --version)" = "$number" ] || fail "the wheel does not have the version $number"
 
+for readme in "$(unzip -p "$release"/*.whl '*/METADATA')" "$(tar -xOzf "$release/gq-jobs-$number.tgz" package/README.md)"; do
+  [[ $readme == *'](https://example.org/gq/blob/'* && $readme != *'](.'* ]] || fail "a job library's README has links that a registry cannot follow"
+done
+
 mkdir node
 (cd node && npm init --yes > /dev/null && npm install --silent "$release/gq-jobs-$number.tgz" && node -e 'new (require("gq-jobs").Queue)().close()')
 

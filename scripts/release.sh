@@ -18,7 +18,7 @@ Needs Linux, Git, a JDK, Maven, Node.js 20, micromamba, dpkg-deb, jq and Buildah
   --base-image IMAGE   The image's base (default: that of docker/Dockerfile). With "local", a minimal base is assembled from this
                        Debian or Ubuntu machine's own files, which needs root but no registry, and suits tests only.
   --no-image           Build no image.
-  --repository URL     The project's address, which Maven Central requires in each POM.
+  --repository URL     The project's address, which Maven Central requires in each POM. The job libraries' READMEs link to it.
   --image-name NAME    The image's name without a tag, which the chart then uses too (default: gq).
 
 Exit codes: 0 success; 1 failure; 2 usage error.
@@ -125,6 +125,15 @@ build_bill_of_materials() {
       (.dependencies[] | select(.ref | contains("/gq-console@")) | .dependsOn) += [$bundled[].purl]' > "$files/gq-$version.cdx.json"
 }
 
+# A registry shows a library's README without the files around it.
+link_libraries() {
+  local files=(integrations/{python,node}/README.md integrations/python/pyproject.toml integrations/node/package.json)
+  sed -i "s#](\.\./\.\./#]($url/blob/v$version/#g" "${files[@]:0:2}"
+  printf '\n[project.urls]\nRepository = "%s"\n' "$url" >> "${files[2]}"
+  (cd integrations/node && npm pkg set "repository.url=$url" repository.directory=integrations/node)
+  git update-index --assume-unchanged "${files[@]}" # otherwise the programs report a modified commit
+}
+
 git clone --quiet --shared --no-checkout "$GQ_ROOT" "$work/gq"
 git -C "$work/gq" -c core.autocrlf=false checkout --quiet --detach "$(git -C "$GQ_ROOT" rev-parse HEAD)"
 cd "$work/gq"
@@ -134,6 +143,7 @@ SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 PATH=$(release_tools)/bin:$PATH
 export SOURCE_DATE_EPOCH TZ=UTC LC_ALL=C.UTF-8
 if $image; then prepare_base; fi
+[ -z "$url" ] || link_libraries
 
 options="${GQ_MVN_OPTS:-} -Dgq.url=$url" once=' -Pjavadoc,sbom'
 for platform in "${platforms[@]}"; do

@@ -6,9 +6,10 @@ set -euo pipefail
 usage() {
   cat <<'U'
 usage: publish.sh DESTINATION TAG [DIR]
+       publish.sh --check [TAG]
 
-Uploads the release in DIR (default: target/release). It first checks that the checksums match, that TAG is the version with a "v" in
-front, and that the changelog has a date for it.
+Uploads the release in DIR (default: target/release). It first checks that TAG is the version with a "v" in front, that the changelog has
+a date for it, that the Debian package has a maintainer, and that the checksums match. --check runs all but the last of these, before a build.
 
   Destination   Uploads                                          Needs
   github        Every file, as a release of the repository       gh, GH_TOKEN
@@ -23,14 +24,17 @@ U
 
 case ${1:-} in
   -h | --help) usage; exit 0 ;;
-  github | registry | npm | maven | pypi) ;;
+  --check) [ $# -le 2 ] || usage_error "--check takes only a tag" ;;
+  github | registry | npm | maven | pypi) if [ $# -lt 2 ] || [ $# -gt 3 ]; then usage_error "specify a destination and a tag"; fi ;;
   *) usage_error "DESTINATION: ${1:-''} (expected: github, registry, npm, maven or pypi)" ;;
 esac
-if [ $# -lt 2 ] || [ $# -gt 3 ]; then usage_error "specify a destination and a tag"; fi
-destination=$1 tag=$2 version=$(project_version)
+destination=$1 version=$(project_version)
+tag=${2:-v$version}
 [[ $version != *-SNAPSHOT ]] || fail "$version is a development version; run tools/set-version.sh ${version%-SNAPSHOT} and build again"
 [ "$tag" = "v$version" ] || fail "TAG: $tag (expected: v$version, the version of pom.xml)"
 grep -qE "^## $version \([0-9]{4}-[0-9]{2}-[0-9]{2}\)$" "$GQ_ROOT/CHANGELOG.md" || fail "CHANGELOG.md has no heading '## $version (YYYY-MM-DD)'"
+! grep -q '^Maintainer:.*@localhost' "$GQ_ROOT/dist/src/deb/control" || fail "replace the maintainer's address in dist/src/deb/control"
+if [ "$destination" = --check ]; then exit 0; fi
 cd "${3:-$GQ_ROOT/target/release}"
 [ -e "gq-$version.cdx.json" ] || fail "$PWD has no release of gq $version; build it with scripts/release.sh"
 sha256sum --check --quiet SHA256SUMS || fail "the files in $PWD have changed since they were built"
@@ -44,7 +48,7 @@ to_github() {
   local repository
   repository=$(cd "$GQ_ROOT" && gh repo view --json url --jq .url)
   awk -v version="$version" '/^## / { inside = ($2 == version); next } inside' "$GQ_ROOT/CHANGELOG.md" |
-    sed -E "s#\]\(([^):]*)\)#]($repository/blob/$tag/\1)#g" > "$work/notes.md"
+    sed -E "s|\]\(#|](CHANGELOG.md#|g; s|\]\(([^):]*)\)|]($repository/blob/$tag/\1)|g" > "$work/notes.md"
   gh release create "$tag" --repo "$repository" --verify-tag --title "gq $version" --notes-file "$work/notes.md" ./*
 }
 

@@ -43,6 +43,8 @@ replace package-lock.json '/^    "integrations\/node": /,/"version"/' '"version"
 replace deploy/helm/gq/Chart.yaml '' '^version: |^appVersion: ' "$any" "$number"
 replace deploy/kubernetes/kustomization.yaml '' 'newTag: ' "$any" "$number"
 for page in docs/operate/{containers,kubernetes}.md; do replace "$page" '' ' gq:' "$any" "$number"; done
+replace docs/operate/kubernetes.md '' ' gq-' "$any" "$number"
+replace docs/start/install.md '' ' gq-' "$any(-SNAPSHOT)?" "$version"
 for file in docs/start/install.md docs/tutorials/jobs-spring.md examples/own-project/pom.xml; do
   replace "$file" '/<artifactId>gq-(bom|spring-boot-starter)</,/<\/dependency>/' '<version>' "$any(-SNAPSHOT)?" "$version"
 done

@@ -7,6 +7,17 @@ on:
 permissions:
   contents: read
 jobs:
+  version:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: tools/publish.sh --check "$TAG"
+        env:
+          TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
+
   checks:
     uses: ./.github/workflows/ci.yml
 
@@ -29,7 +40,7 @@ jobs:
 
   publish:
     if: github.event_name == 'push'
-    needs: [checks, build]
+    needs: [version, checks, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     environment: release

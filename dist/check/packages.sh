@@ -125,6 +125,7 @@ deb() {
   wait $! || status=$?
   [ "$status" = 143 ] || { tail -n 40 "$WORK/gq.log" >&2; fail "the broker exited with $status after SIGTERM (expected: 143)"; }
 
+  touch "$root"/usr/share/gq/lib/gq-{broker-17.jsa,broker.aot,cli-25-1.aot} # as start-cluster.sh and train-broker.sh do for root
   chroot "$root" dpkg --remove gq >> "$WORK/dpkg" 2>&1
   [ -e "$root/etc/gq/broker.yaml" ] || fail "dpkg --remove deleted /etc/gq/broker.yaml"
   chroot "$root" dpkg --purge gq >> "$WORK/dpkg" 2>&1

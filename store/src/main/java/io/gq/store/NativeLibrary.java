@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,9 +21,36 @@ final class NativeLibrary {
 
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
 
+    private static boolean loaded;
+
     private NativeLibrary() {}
 
-    static void load() {
+    /** Not for a static initializer, which would turn the explanation of a failure into an error with a stack trace. */
+    static synchronized void load() {
+        if (loaded) {
+            return;
+        }
+        try {
+            unpackAndLoad();
+        } catch (RuntimeException e) {
+            throw isBundled() ? e : wrongPlatform(e);
+        }
+        loaded = true;
+    }
+
+    private static boolean isBundled() {
+        return RocksDB.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb")) != null;
+    }
+
+    private static BrokerException wrongPlatform(RuntimeException cause) {
+        return new BrokerException(
+                ErrorCode.INVALID_CONFIG,
+                "This installation of gq has no native libraries for " + System.getProperty("os.name") + " on "
+                        + System.getProperty("os.arch") + ". Install the package for this platform.",
+                cause);
+    }
+
+    private static void unpackAndLoad() {
         if (System.getenv("ROCKSDB_SHAREDLIB_DIR") != null) {
             RocksDB.loadLibrary(); // unpacks it there, and over what lies there
             return;

@@ -54,10 +54,6 @@ public final class RocksStateStore implements StateStore {
     /** Each failed attempt to open it leaves a file behind that the next one that succeeds takes away. */
     static final Duration REOPEN_PAUSE = Duration.ofSeconds(1);
 
-    static {
-        NativeLibrary.load();
-    }
-
     /** RocksDB checks for free space every five seconds. */
     private static final Duration RESUME_WAIT = Duration.ofSeconds(12);
 
@@ -113,6 +109,7 @@ public final class RocksStateStore implements StateStore {
      *     cannot be read or written
      */
     public static RocksStateStore open(Path directory, RocksStateStoreConfig config, LongSupplier nanoClock) {
+        NativeLibrary.load();
         List<AutoCloseable> natives = new ArrayList<>();
         try {
             Files.createDirectories(directory);
@@ -135,6 +132,7 @@ public final class RocksStateStore implements StateStore {
      * @throws BrokerException STORAGE_ERROR where it is not there, cannot be read or is damaged
      */
     public static RocksStateStore openVerified(Path directory) {
+        NativeLibrary.load();
         List<AutoCloseable> natives = new ArrayList<>();
         try {
             RocksStateStoreConfig config = RocksStateStoreConfig.defaults();

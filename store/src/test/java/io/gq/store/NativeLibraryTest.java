@@ -3,6 +3,7 @@ package io.gq.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.gq.core.BrokerException;
 import io.gq.core.io.NativeDirectory;
 import io.gq.core.record.Compression;
 import java.io.IOException;
@@ -43,6 +44,33 @@ class NativeLibraryTest {
                         .remaining());
             }
         }
+    }
+
+    /** Prints why a store does not open. Its argument is the store's directory. */
+    static final class Opener {
+        private Opener() {}
+
+        public static void main(String[] args) {
+            try {
+                RocksStateStore.openVerified(Path.of(args[0])).close();
+            } catch (BrokerException e) {
+                System.out.println(e.getMessage());
+            }
+        }
+    }
+
+    @Test
+    void shouldNameThePlatformIfItsLibraryIsMissing(@TempDir Path root) throws Exception {
+        Process opener = new ProcessBuilder(
+                        JAVA, "-Dos.name=FreeBSD", "-cp", CLASS_PATH, Opener.class.getName(), root.toString())
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(opener.getInputStream().readAllBytes())
+                .asString()
+                .contains("has no native libraries for FreeBSD on")
+                .doesNotContain("\tat ");
+        assertThat(opener.waitFor()).isZero();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.gq.core.io.NativeDirectory;
 import io.gq.core.io.StorageFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -70,7 +71,11 @@ public final class DataDirectory implements Closeable {
             return new DataDirectory(disk, path, lock, meta(files, path, node, random));
         } catch (IOException e) {
             closeQuietly(lock);
-            throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write to data_dir " + path + ": " + e, e);
+            String remedy = e instanceof AccessDeniedException
+                    ? ". Give this user access, or choose another directory (with gq dev: --dir or --ephemeral)."
+                    : "";
+            throw new BrokerException(
+                    ErrorCode.STORAGE_ERROR, "cannot write to data_dir " + path + ": " + e + remedy, e);
         } catch (RuntimeException e) {
             closeQuietly(lock);
             throw e;

@@ -87,10 +87,18 @@ public final class LeaderHandover {
             }
             left = stillLed;
         }
-        if (left.isEmpty()) {
-            LOG.info("leaders handed over groups={}", led.size());
+        if (left.stream().allMatch(LeaderHandover::hasOneVoter)) {
+            LOG.info("leaders handed over groups={}", led.size() - left.size());
         } else {
             LOG.warn("leadership transfer incomplete, no replica took over groups={} of={}", left.size(), led.size());
+        }
+    }
+
+    private static boolean hasOneVoter(GroupReplica group) {
+        try {
+            return group.status().voters().size() == 1;
+        } catch (BrokerException closing) {
+            return false;
         }
     }
 
