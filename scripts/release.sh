@@ -127,11 +127,11 @@ build_bill_of_materials() {
 
 # A registry shows a library's README without the files around it.
 link_libraries() {
-  local files=(integrations/{python,node}/README.md integrations/python/pyproject.toml integrations/node/package.json)
-  sed -i "s#](\.\./\.\./#]($url/blob/v$version/#g" "${files[@]:0:2}"
-  printf '\n[project.urls]\nRepository = "%s"\n' "$url" >> "${files[2]}"
+  local edited=(integrations/{python,node}/README.md integrations/python/pyproject.toml integrations/node/package.json)
+  sed -i "s#](\.\./\.\./#]($url/blob/v$version/#g" "${edited[@]:0:2}"
+  printf '\n[project.urls]\nRepository = "%s"\n' "$url" >> "${edited[2]}"
   (cd integrations/node && npm pkg set "repository.url=$url" repository.directory=integrations/node)
-  git update-index --assume-unchanged "${files[@]}" # otherwise the programs report a modified commit
+  git update-index --assume-unchanged "${edited[@]}" # otherwise the programs report a modified commit
 }
 
 git clone --quiet --shared --no-checkout "$GQ_ROOT" "$work/gq"
