@@ -131,13 +131,39 @@ class DebouncingTest {
         assertThat(lease()).hasSize(leaseFirst ? 0 : 1);
     }
 
-    @Test
-    void shouldNotLetACancelledTriggerSupersedeAnother() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldSupersedeWithACancelledTriggerWhetherOrNotItWasEntered(boolean entered) {
         trigger("a", 0);
         jobs.enqueue(job("b", "key", Debounce.WAIT, 0));
+        if (entered) {
+            direct.queue.tick();
+        }
         jobs.cancel(1);
 
-        assertThat(lease()).containsExactly(0L);
+        assertThat(lease()).isEmpty();
+        assertThat(jobs.status("a").workflow().supersededBy()).isEqualTo("b");
+    }
+
+    @Test
+    void shouldEndABurstAtATriggerThatWasCancelledInTheBacklog() {
+        jobs.enqueue(
+                job("a", "key", Debounce.WAIT, 0),
+                job("b", "key", Debounce.WAIT, 0),
+                job("c", "key", Debounce.WAIT, 0),
+                job("d", "key", Debounce.WAIT, 0));
+        jobs.cancel(1);
+
+        List<Leased> leased = direct.lease("worker", 4);
+
+        assertThat(DirectQueue.offsets(leased)).containsExactly(3L);
+        assertThat(List.of("a", "b", "c"))
+                .extracting(id -> jobs.status(id).workflow().supersededBy())
+                .containsExactly("b", "", "d");
+        direct.acknowledge(leased);
+        jobs.pass(DirectJobs.WINDOW.plusHours(1));
+        jobs.pass(Duration.ofHours(1));
+        assertThat(flows.rows()).isEmpty();
     }
 
     @ParameterizedTest

@@ -26,17 +26,11 @@ final class Debouncing {
     static void enter(QueueState queue, long offset, Delivery job, Series series) {
         Transitions transitions = queue.transitions;
         long nowMs = queue.head.timeMs;
-        SeriesRows.Unstarted earlier = transitions.series().get(series.id());
         SeriesRows.Unstarted entered = new SeriesRows.Unstarted(offset, offset, nowMs);
         Mark mark = job.mark();
+        SeriesRows.Unstarted earlier = transitions.series().get(series.id());
         if (earlier != null) {
-            Delivery superseded = queue.deliveries.require(earlier.offset(), State.UNLEASED);
-            queue.outcomes.end(
-                    earlier.offset(),
-                    superseded,
-                    superseded.in(State.CANCELLED, job.enqueuedMs()),
-                    new Attempt(job.enqueuedMs(), "", SUPERSEDED_BY + mark.id()));
-            transitions.series().superseded(series.id(), earlier, mark.id());
+            Delivery superseded = supersede(queue, series, earlier, mark.id(), job.enqueuedMs());
             entered = new SeriesRows.Unstarted(offset, earlier.firstOffset(), earlier.firstMs());
             if (superseded.mark().priority() > mark.priority() || isOvertaken(queue, job, earlier.firstOffset())) {
                 mark = mark.withPriority(Math.min(BrokerHeaders.PRIORITY_MAX, mark.priority() + 1));
@@ -45,6 +39,29 @@ final class Debouncing {
         transitions.move(
                 offset, null, transitions.readyAt(job.withMark(mark), series.readyMs(entered.firstMs(), nowMs)));
         transitions.series().add(series.id(), entered);
+    }
+
+    /** A job that was cancelled in the backlog has the same effect as one that was cancelled after it had entered. */
+    static void passCancelled(QueueState queue, Mark mark, long entryMs) {
+        Series series = mark.series();
+        SeriesRows.Unstarted earlier =
+                series == null ? null : queue.transitions.series().get(series.id());
+        if (series != null && earlier != null) {
+            var unused = supersede(queue, series, earlier, mark.id(), entryMs);
+        }
+    }
+
+    /** Returns the row that the job had before. */
+    private static Delivery supersede(
+            QueueState queue, Series series, SeriesRows.Unstarted job, String successorId, long entryMs) {
+        Delivery row = queue.deliveries.require(job.offset(), State.UNLEASED);
+        queue.outcomes.end(
+                job.offset(),
+                row,
+                row.in(State.CANCELLED, entryMs),
+                new Attempt(entryMs, "", SUPERSEDED_BY + successorId));
+        queue.transitions.series().superseded(series.id(), job, successorId);
+        return row;
     }
 
     /** Each successor joins the end of the queue. Unless it then moves up, a backlog would keep a busy series from ever running. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -163,17 +164,22 @@ public final class QueueEntry {
         if (step.offsets().from() == head.next && step.offsets().to() <= head.backlogEnd(highWatermark)) {
             markCancelled(step);
         }
-        takeBacklog(step.offsets(), part -> {
-            for (long offset = part.from(); offset < part.to(); offset++) {
-                Delivery entered = Delivery.of(State.READY, step.mark(offset)).enqueuedAt(entryMs);
-                Series series = entered.mark().series();
-                if (series == null) {
-                    transitions.move(offset, null, entered);
-                } else {
-                    Debouncing.enter(queue, offset, entered, series);
-                }
+        takeBacklog(
+                step.offsets(),
+                part -> enter(step, part),
+                offset -> Debouncing.passCancelled(queue, step.mark(offset), entryMs));
+    }
+
+    private void enter(QueueStep.Enter step, OffsetRange part) {
+        for (long offset = part.from(); offset < part.to(); offset++) {
+            Delivery entered = Delivery.of(State.READY, step.mark(offset)).enqueuedAt(entryMs);
+            Series series = entered.mark().series();
+            if (series == null) {
+                transitions.move(offset, null, entered);
+            } else {
+                Debouncing.enter(queue, offset, entered, series);
             }
-        });
+        }
     }
 
     /** A job that was cancelled in the backlog has a row without a mark, and its batch has not counted it. */
@@ -187,8 +193,12 @@ public final class QueueEntry {
                 });
     }
 
-    /** If the backlog starts with the range, removes it and visits the parts that were not cancelled. */
     private void takeBacklog(OffsetRange offsets, Consumer<OffsetRange> visitor) {
+        takeBacklog(offsets, visitor, offset -> {});
+    }
+
+    /** If the backlog starts with the range, removes it and visits its parts and the cancelled records between them, in order. */
+    private void takeBacklog(OffsetRange offsets, Consumer<OffsetRange> visitor, LongConsumer cancelledVisitor) {
         if (offsets.from() != head.next || offsets.to() > head.backlogEnd(highWatermark)) {
             return;
         }
@@ -199,6 +209,9 @@ public final class QueueEntry {
             if (from < to) {
                 visitor.accept(new OffsetRange(from, to));
                 accept(from, to);
+            }
+            if (to < offsets.to()) {
+                cancelledVisitor.accept(to);
             }
             from = to + 1;
         }
