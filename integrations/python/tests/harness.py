@@ -176,11 +176,13 @@ class WorkerProcess(contextlib.AbstractContextManager["WorkerProcess"]):
 
     def __init__(self, url: str, queue: str, log: Path, *options: str, module: str = "sample_app") -> None:
         self._log = log
+        # The worker's processes share the log. Unbuffered, print writes a line in pieces, which would interleave.
+        env = {**os.environ, "GQ_HTTP_URL": url, "SAMPLE_QUEUE": queue, "PYTHONUNBUFFERED": ""}
         with log.open("w") as output:
             self.process = subprocess.Popen(
                 [sys.executable, "-m", "gq", "worker", module, *options],
                 cwd=Path(__file__).parent,
-                env={**os.environ, "GQ_HTTP_URL": url, "SAMPLE_QUEUE": queue},
+                env=env,
                 stdout=output,
                 stderr=output,
                 start_new_session=True,
