@@ -31,6 +31,9 @@ record ChaosReport(
         List<Outage> outages,
         List<String> troubles) {
 
+    /** Starts the trouble of a cluster that stayed degraded, even after its brokers were restarted. */
+    static final String NOT_RECOVERED = "not whole after a restart either: ";
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     ChaosReport {
@@ -58,6 +61,13 @@ record ChaosReport(
                 && troubles.isEmpty()
                 && !injections.isEmpty()
                 && injections.stream().allMatch(injection -> injection.result() == Injection.Result.UNAVAILABLE);
+    }
+
+    /** Whether the run should be repeated. A cluster that never recovers may be a rare bug, which a second run would hide. */
+    boolean deservesRetry() {
+        return verdict() == Verdict.INCONCLUSIVE
+                && !unavailable()
+                && troubles.stream().noneMatch(trouble -> trouble.startsWith(NOT_RECOVERED));
     }
 
     /** Kinds that were injected at least once. */

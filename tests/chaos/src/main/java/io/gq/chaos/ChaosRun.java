@@ -228,7 +228,7 @@ final class ChaosRun {
             }
         }
         if (!recovery.awaitWhole(WHOLE)) {
-            trouble("not whole after a restart either: " + recovery.reasons());
+            trouble(ChaosReport.NOT_RECOVERED + recovery.reasons());
         }
     }
 

@@ -155,7 +155,7 @@ final class Matrix {
                 out.println("== cell " + cell.name());
                 ChaosPlan plan = plans.apply(cell);
                 ChaosReport report = print(runner.run(plan));
-                if (report.verdict() == Verdict.INCONCLUSIVE && !report.unavailable()) {
+                if (report.deservesRetry()) {
                     out.println("== cell " + cell.name() + ": inconclusive, running it again");
                     WorkDirectory.setAside(plan.dir());
                     report = print(runner.run(plans.apply(cell)));

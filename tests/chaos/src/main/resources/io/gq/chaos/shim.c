@@ -118,6 +118,16 @@ ssize_t writev(int fd, const struct iovec *parts, int count) {
   return syscall(SYS_writev, fd, parts, count);
 }
 
+/* Stores through a mapping are invisible here, so mapping a file for writing counts as writing it. */
+void *mmap64(void *address, size_t length, int protection, int flags, int fd, off64_t at) {
+  if ((protection & PROT_WRITE) && (flags & MAP_SHARED)) is_lost(fd, 0, 1);
+  return (void *)syscall(SYS_mmap, address, length, protection, flags, fd, at);
+}
+
+void *mmap(void *address, size_t length, int protection, int flags, int fd, off_t at) {
+  return mmap64(address, length, protection, flags, fd, at);
+}
+
 /* the real one, looked up once: it needs no system call */
 typedef int (*clock_gettime_t)(clockid_t, struct timespec *);
 

@@ -60,6 +60,18 @@ class MatrixTest {
     }
 
     @Test
+    void shouldNotRepeatACellWhoseClusterNeverRecovered(@TempDir Path dir) throws Exception {
+        List<String> troubles = List.of(ChaosReport.NOT_RECOVERED + "chaos-0 has no leader");
+
+        int exit = matrix(CELLS.subList(0, 1), dir)
+                .run(cell -> plan(cell, dir), plan -> run(plan, Result.INJECTED, troubles));
+
+        assertThat(ran).containsExactly(FaultKind.KILL);
+        assertThat(exit).isEqualTo(3);
+        assertThat(dir.resolve("first.json")).content().contains("chaos-0 has no leader");
+    }
+
+    @Test
     void shouldKeepTheFilesOfAnInconclusiveAttempt(@TempDir Path dir) throws Exception {
         Iterator<Result> results = List.of(Result.NOT_RUN, Result.INJECTED).iterator();
 
@@ -108,6 +120,10 @@ class MatrixTest {
     }
 
     private ChaosReport run(ChaosPlan plan, Result result) {
+        return run(plan, result, List.of());
+    }
+
+    private ChaosReport run(ChaosPlan plan, Result result, List<String> troubles) {
         FaultKind kind = plan.kinds().get(0);
         ran.add(kind);
         boolean injected = result == Result.INJECTED;
@@ -121,7 +137,7 @@ class MatrixTest {
                 UnderFault.of(List.of(injection)),
                 new HistoryReport(Verdict.PASSED, 100, 2, 3, 0, Map.of(), List.of(), Map.of(), List.of()),
                 List.of(),
-                List.of());
+                troubles);
     }
 
     private static ChaosPlan plan(Cell cell, Path dir) {
