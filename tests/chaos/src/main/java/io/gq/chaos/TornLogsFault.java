@@ -21,17 +21,20 @@ final class TornLogsFault implements Fault {
 
     private final Testbed testbed;
     private final Victims victims;
+    private final Comeback comeback;
     private List<Integer> off = List.of();
 
     TornLogsFault(Testbed testbed, Victims victims) {
         this.testbed = testbed;
         this.victims = victims;
+        this.comeback = new Comeback(testbed);
     }
 
     @Override
     public String inject(RandomGenerator random) throws NotInjectedException {
         off = victims.takeAll();
         testbed.powerOff(off);
+        comeback.draw(random);
         off.forEach(node -> testbed.disk(node).remount());
         List<Integer> torn = new ArrayList<>(off);
         Collections.shuffle(torn, new Random(random.nextLong()));
@@ -90,5 +93,6 @@ final class TornLogsFault implements Fault {
     public void heal() {
         off.forEach(node -> testbed.broker(node).start());
         off.forEach(victims::release);
+        comeback.await();
     }
 }
