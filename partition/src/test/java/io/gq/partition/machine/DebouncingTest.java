@@ -49,6 +49,18 @@ class DebouncingTest {
         return DirectQueue.offsets(direct.lease("worker", 100));
     }
 
+    /** As a leader does that cannot read the backlog now. */
+    private void cancelWithoutEntering(long offset) {
+        propose(List.of(new QueueStep.Cancel(OffsetRange.of(offset))));
+    }
+
+    private void propose(List<QueueStep> steps) {
+        var command = new QueueCommand(DirectQueue.ID, 0, steps);
+        new LeaderContext(direct.group.machine, direct.group, direct.clock)
+                .propose(timestampMs -> new PartitionCommand.Queue(timestampMs, command, true))
+                .join();
+    }
+
     @Test
     void shouldRunOnlyTheLastJobOfABurstOnceItsWaitHasPassed() throws IOException {
         trigger("a", 5_000);
@@ -120,11 +132,8 @@ class DebouncingTest {
         var grant = new QueueStep.Grant(OffsetRange.of(0), "worker", 0, Long.MAX_VALUE, true, false);
         Mark mark = Mark.of(job("b", "key", Debounce.WAIT, 0), new QueueLayout(true, false, false, KeyLimits.NONE));
         var enter = new QueueStep.Enter(OffsetRange.of(1), List.of(mark), KeyLimits.NONE);
-        var command = new QueueCommand(DirectQueue.ID, 0, leaseFirst ? List.of(grant, enter) : List.of(enter, grant));
 
-        new LeaderContext(direct.group.machine, direct.group, direct.clock)
-                .propose(timestampMs -> new PartitionCommand.Queue(timestampMs, command, true))
-                .join();
+        propose(leaseFirst ? List.of(grant, enter) : List.of(enter, grant));
 
         assertThat(jobs.states("a", "b"))
                 .containsExactly(leaseFirst ? Job.State.IN_FLIGHT : Job.State.CANCELLED, Job.State.PENDING);
@@ -139,10 +148,24 @@ class DebouncingTest {
         if (entered) {
             direct.queue.tick();
         }
-        jobs.cancel(1);
+        cancelWithoutEntering(1);
 
         assertThat(lease()).isEmpty();
         assertThat(jobs.status("a").workflow().supersededBy()).isEqualTo("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void shouldNotCancelATriggerWhoseSuccessorIsAcknowledged(int entered) {
+        List<String> ids = List.of("a", "b", "c");
+        ids.subList(0, entered).forEach(id -> trigger(id, 0));
+        ids.subList(entered, ids.size()).forEach(id -> jobs.enqueue(job(id, "key", Debounce.WAIT, 0)));
+        Settlement cancel = new Settlement(Settlement.Kind.CANCEL, 0, 1, 2, 0, Duration.ZERO, "");
+
+        assertThat(direct.queue.settle(List.of(cancel)).join()).containsExactly(List.of(OffsetRange.of(1)));
+
+        assertThat(lease()).containsExactly(2L);
+        assertThat(jobs.status("a").workflow().supersededBy()).isEqualTo("c");
     }
 
     @Test
@@ -152,7 +175,7 @@ class DebouncingTest {
                 job("b", "key", Debounce.WAIT, 0),
                 job("c", "key", Debounce.WAIT, 0),
                 job("d", "key", Debounce.WAIT, 0));
-        jobs.cancel(1);
+        cancelWithoutEntering(1);
 
         List<Leased> leased = direct.lease("worker", 4);
 

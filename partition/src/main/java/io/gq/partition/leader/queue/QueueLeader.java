@@ -243,6 +243,14 @@ public final class QueueLeader implements QueueReader {
     }
 
     private CompletableFuture<List<List<OffsetRange>>> settle(List<Settlement> settlements, Need need) {
+        if (need == Need.OWN_ENTRY && DebouncedCancellation.mayNeedBacklog(settlements, context())) {
+            return DebouncedCancellation.awaitBacklog(settlements, pipeline, batches)
+                    .thenCompose(entered -> submit(settlements, need));
+        }
+        return submit(settlements, need);
+    }
+
+    private CompletableFuture<List<List<OffsetRange>>> submit(List<Settlement> settlements, Need need) {
         List<CompletableFuture<List<SettleTask.Rejected>>> parts = new ArrayList<>();
         SettleTask.of(settlements).forEach(task -> parts.add(pipeline.submit(task, need)));
         CompletableFuture<Void> settled = CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
