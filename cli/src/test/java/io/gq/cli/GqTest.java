@@ -262,6 +262,16 @@ class GqTest {
         assertThat(cli.errText()).contains("no metadata within 300 ms").contains("BROKER_UNAVAILABLE");
     }
 
+    @Test
+    void shouldSuggestALongerTimeoutWhenNoAttemptHasEnded() {
+        cluster.brokers().forEach(broker -> broker.freeze());
+
+        int exit = cli.gq("consume", "logs", "--from-beginning", "--exit-at-end", "--timeout", "300ms");
+
+        assertThat(exit).isEqualTo(ExitCodes.TIMEOUT);
+        assertThat(cli.errText()).contains("no broker responded", "raise the timeout");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -204,6 +204,7 @@ public final class AnyBroker {
         private final CompletableFuture<Reply<R>> result = new CompletableFuture<>();
         private List<BrokerAddress> round = List.of();
         private int at;
+        private int attempts;
         private boolean uncertain;
         private @Nullable GqException notReady;
 
@@ -222,6 +223,7 @@ public final class AnyBroker {
                 at = 0;
             }
             BrokerAddress address = round.get(at++);
+            attempts++;
             Futures.whenDone(connections.to(address), (connection, failure) -> {
                 if (failure != null) {
                     failed(Errors.fromCall("connect to " + address, failure), false);
@@ -285,10 +287,16 @@ public final class AnyBroker {
 
         /** The last attempt often fails for a lesser reason, such as a broker that is down or the deadline itself. */
         private GqException explained(GqException last) {
+            boolean down = last.code() == ErrorCode.BROKER_UNAVAILABLE;
+            if (down && notReady == null && !uncertain && attempts < round.size()) {
+                return Errors.impatient(
+                        last.getMessage() + "; the timeout of " + limits.total().toMillis()
+                                + " ms ended before the other addresses were tried",
+                        last.getCause());
+            }
             if (notReady == null || last.code() == ErrorCode.NOT_READY) {
                 return last;
             }
-            boolean down = last.code() == ErrorCode.BROKER_UNAVAILABLE;
             GqException cause = down ? notReady : last;
             return new GqException(
                     cause.code(),

@@ -26,6 +26,17 @@ public final class Errors {
 
     private Errors() {}
 
+    /** Explains a timeout during which no attempt ended, which a short timeout causes as readily as a broker that is down. */
+    public static GqException noResponse() {
+        return impatient("no broker responded", null);
+    }
+
+    static GqException impatient(String message, @Nullable Throwable cause) {
+        ErrorCode code = ErrorCode.BROKER_UNAVAILABLE;
+        return new GqException(
+                code, message, true, false, "raise the timeout, or " + code.hint(), Duration.ZERO, cause);
+    }
+
     /** The exception an error on the wire stands for. A code this client does not know is final. */
     public static GqException fromWire(Error error) {
         Optional<ErrorCode> known = ErrorCode.named(error.getName());

@@ -313,7 +313,7 @@ public final class MetadataCache {
 
         private int pending;
         private boolean done;
-        private GqException last = new GqException(ErrorCode.BROKER_UNAVAILABLE, "no broker responded");
+        private GqException last = Errors.noResponse();
 
         void askNext() {
             if (done || !candidates.hasNext()) {
@@ -365,7 +365,7 @@ public final class MetadataCache {
 
         private final CompletableFuture<TopicView> topic = new CompletableFuture<>();
         private int denials;
-        private GqException last = new GqException(ErrorCode.BROKER_UNAVAILABLE, "no broker responded");
+        private GqException last = Errors.noResponse();
 
         Waiter(String name, long since, Duration timeout, boolean now) {
             this.name = name;
@@ -417,6 +417,10 @@ public final class MetadataCache {
                             last.code(),
                             "topic " + name + ": no metadata within " + timeout.toMillis() + " ms; "
                                     + last.getMessage(),
+                            last.retriable(),
+                            last.outcomeUnknown(),
+                            last.hint(),
+                            Duration.ZERO,
                             last)
                     .atDeadline());
         }

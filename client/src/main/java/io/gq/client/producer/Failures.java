@@ -1,6 +1,7 @@
 package io.gq.client.producer;
 
 import io.gq.client.GqException;
+import io.gq.client.internal.Errors;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import java.util.Optional;
@@ -11,7 +12,7 @@ final class Failures {
 
     private final TopicPartition tp;
     private final SenderHost host;
-    private GqException last = new GqException(ErrorCode.BROKER_UNAVAILABLE, "not tried");
+    private GqException last = Errors.noResponse();
 
     Failures(TopicPartition tp, SenderHost host) {
         this.tp = tp;
