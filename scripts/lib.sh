@@ -11,9 +11,11 @@ GQ_ROOT=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # What is unpacked from a package holds its programs in lib/ and is never built.
 GQ_PACKAGED=false
 if [ -d "$GQ_ROOT/lib" ]; then GQ_PACKAGED=true; fi
-# Where a cluster keeps its files if no --dir says so: beside gq, or in the home directory of somebody who may not write there.
+# Where a cluster keeps its files if no --dir says so: beside gq, or in the home directory if that place is read-only or belongs to dpkg.
 GQ_DATA=$GQ_ROOT/data
-if [ ! -w "$GQ_DATA" ] && { [ -e "$GQ_DATA" ] || [ ! -w "$GQ_ROOT" ]; }; then GQ_DATA=${XDG_STATE_HOME:-${HOME:-/tmp}/.local/state}/gq; fi
+if [ ! -w "$GQ_DATA" ] && { [ -e "$GQ_DATA" ] || [ ! -w "$GQ_ROOT" ] || [ "$GQ_ROOT" = /usr/share/gq ]; }; then
+  GQ_DATA=${XDG_STATE_HOME:-${HOME:-/tmp}/.local/state}/gq
+fi
 # The scripts work with clusters on this machine, so a saved profile must not send their commands elsewhere.
 export GQ_PROFILE='' GQ_PROFILES_FILE=/dev/null
 GQ_LINES=40

@@ -125,6 +125,9 @@ deb() {
   wait $! || status=$?
   [ "$status" = 143 ] || { tail -n 40 "$WORK/gq.log" >&2; fail "the broker exited with $status after SIGTERM (expected: 143)"; }
 
+  # shellcheck disable=SC2016  # expanded by the inner shell
+  left=$(chroot "$root" env -i HOME=/root /bin/bash -c '. /usr/share/gq/scripts/lib.sh && echo "$GQ_DATA"')
+  [ "$left" = /root/.local/state/gq ] || fail "root's local cluster is in $left (expected: /root/.local/state/gq)"
   touch "$root"/usr/share/gq/lib/gq-{broker-17.jsa,broker.aot,cli-25-1.aot} # as start-cluster.sh and train-broker.sh do for root
   chroot "$root" dpkg --remove gq >> "$WORK/dpkg" 2>&1
   [ -e "$root/etc/gq/broker.yaml" ] || fail "dpkg --remove deleted /etc/gq/broker.yaml"
