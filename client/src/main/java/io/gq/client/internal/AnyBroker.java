@@ -289,7 +289,7 @@ public final class AnyBroker {
         private GqException explained(GqException last) {
             boolean down = last.code() == ErrorCode.BROKER_UNAVAILABLE;
             if (down && notReady == null && !uncertain && attempts < round.size()) {
-                return Errors.impatient(
+                return Errors.withTimeoutHint(
                         last.getMessage() + "; the timeout of " + limits.total().toMillis()
                                 + " ms ended before the other addresses were tried",
                         last.getCause());

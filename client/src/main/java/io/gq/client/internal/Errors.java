@@ -28,10 +28,10 @@ public final class Errors {
 
     /** Explains a timeout during which no attempt ended, which a short timeout causes as readily as a broker that is down. */
     public static GqException noResponse() {
-        return impatient("no broker responded", null);
+        return withTimeoutHint("no broker responded", null);
     }
 
-    static GqException impatient(String message, @Nullable Throwable cause) {
+    static GqException withTimeoutHint(String message, @Nullable Throwable cause) {
         ErrorCode code = ErrorCode.BROKER_UNAVAILABLE;
         return new GqException(
                 code, message, true, false, "raise the timeout, or " + code.hint(), Duration.ZERO, cause);
